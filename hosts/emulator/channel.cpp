@@ -245,6 +245,10 @@ Nanos next_step(Nanos wake) {
     return read_step();
 }
 
+bool may_hand_over() {
+    return can_hand_over;
+}
+
 long prepare_handover() {
     if (!can_hand_over) {
         return -1;

@@ -40,6 +40,9 @@ struct Incarnation {
 /// Ends the step, and handles the input up to the next one. Returns its time.
 [[nodiscard]] Nanos next_step(Nanos wake);
 
+/// Whether the process has done nothing yet that an `execve` would lose.
+[[nodiscard]] bool may_hand_over();
+
 /// Writes the log, and returns a real descriptor from which the next program of this process reads
 /// the same start. Returns -1 if the program has already done something that would be lost.
 [[nodiscard]] long prepare_handover();

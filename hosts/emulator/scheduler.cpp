@@ -272,8 +272,9 @@ void scheduling_point() {
     if (++points >= points_limit) {
         take_step(clock_time + millisecond, polling_points_max);
         schedule();
-    } else if (stall_one_in != 0 && below(stall_one_in) == 0) {
-        // Short sleeps reorder threads, and long ones let timeouts expire.
+    } else if (stall_one_in != 0 && !may_hand_over() && below(stall_one_in) == 0) {
+        // Short sleeps reorder threads, and long ones let timeouts expire. A wrapper script is
+        // exempt, because it could not start its program after a sleep.
         constexpr std::uint64_t scales = 8;
         const std::uint64_t longest = below(static_cast<std::uint64_t>(stall_longest) + 1);
         sleep_until(clock_time + static_cast<Nanos>(longest >> below(scales)));

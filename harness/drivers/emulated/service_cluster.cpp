@@ -67,6 +67,11 @@ class ServiceCluster final : public LoggingCluster {
             record.void_reason = hook.reason;
             record.void_after_run = !hook.hinders_recovery;
         }
+        for (checker::RuleStatus& rule : record.rules) {
+            rule.missing = decoded_any_
+                               ? rule.missing
+                               : "peer messages in JSON, or peers.decoder in the definition";
+        }
         // The helpers stop while the transcript is still open.
         peers_.reset();
         control_.reset();
@@ -221,6 +226,7 @@ class ServiceCluster final : public LoggingCluster {
 
     void send_to_peer(Member& sender, lockstep::PeerMessage&& message) override {
         for (PeerStreams::Piece& piece : peers_->split(sender.node.id(), std::move(message))) {
+            decoded_any_ = decoded_any_ || !piece.meaning.empty();
             transmit(sender, std::move(piece.message), piece.meaning);
         }
     }
@@ -287,6 +293,7 @@ class ServiceCluster final : public LoggingCluster {
     std::set<NodeId> empty_;  ///< They start next with an empty disk.
     std::map<NodeId, services::Names> prepared_names_;
     std::map<NodeId, Observed> latest_;
+    bool decoded_any_ = false;
     bool started_ = false;
     bool crashed_ = false;
 };

@@ -235,8 +235,8 @@ std::map<std::string, std::string> EmulatedHost::replay_scripts() const {
             words.insert(words.begin(), command.program);
             script += fmt::format("  {}) wrapper={} program={} ;;\n",
                                   life + 1,
-                                  as_shell_words({as_shell_words(wrapper)}),
-                                  as_shell_words({as_shell_words(words)}));
+                                  as_shell_word(as_shell_words(wrapper)),
+                                  as_shell_word(as_shell_words(words)));
         }
         script += R"(  *) echo "there is no incarnation $SQUALL_LIFE" >&2; exit 64 ;;
 esac

@@ -53,8 +53,10 @@ std::string hash_of_file(const std::filesystem::path& path) {
 Fingerprint::Fingerprint() {
     const fs::path self = os::own_program();
     hashes_[squall_itself] = hash_of_file(self);
-    if (const fs::path clock = self.parent_path() / "libsquall_clock.so"; fs::exists(clock)) {
-        hashes_[squall_itself] += hash_of_file(clock);
+    for (const char* name : {"libsquall_clock.so", "libsquall_emulator.so"}) {
+        if (const fs::path library = self.parent_path() / name; fs::exists(library)) {
+            hashes_[squall_itself] += hash_of_file(library);
+        }
     }
 }
 
