@@ -320,7 +320,7 @@ class Binaries(Packaged):
 
         programs = [*prefix.glob("bin/*"), prefix / "lib/squall/squall-disk"]
         self.assertEqual(set().union(*map(beyond_runtime, programs)), set(prefix.glob("lib/squall/bundled/*")))
-        for preloaded in ("libsquall_clock.so", "libsquall_disk.so"):
+        for preloaded in ("libsquall_clock.so", "libsquall_disk.so", "libsquall_emulator.so"):
             self.assertEqual(beyond_runtime(prefix / "lib/squall" / preloaded), set())
             self.assertNotRegex(run("readelf", "-d", prefix / "lib/squall" / preloaded), "RPATH|RUNPATH")
         for licence in ("libfmt*.copyright", "libfuse3*.copyright", "libtomlplusplus*.copyright", "LGPL-2*"):

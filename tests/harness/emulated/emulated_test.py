@@ -1,0 +1,230 @@
+"""Unchanged programs in the simulator, as a user runs them: emulated_test.py SQUALL CASE"""
+import json
+import shutil
+import socket
+import subprocess
+import sys
+import unittest
+from pathlib import Path
+
+HERE = Path(__file__).resolve().parent
+sys.path.insert(0, str(HERE.parent / "lockstep"))
+from hosts_test import Case  # noqa: E402
+
+STORE = HERE / "threaded_store.py"
+SHORT = "--nodes 1 --time-limit 2 --interval 0.4 --election-timeout 0.2 --keys 1 --write-once-rate 0"
+
+SERVICE = f"""squall_service = 1
+[system]
+name = "bridge"
+election_timeout = "0.6s"
+[settings.framing]
+value = "json"
+meaning = "json or length"
+[settings.defect]
+value = "none"
+meaning = "none or generous"
+[node]
+command = ["sh", "-c", 'exec "$0" "$@"', "{sys.executable}", "{HERE}/raft_service.py", "{{node}}", "{{config}}/hosts",
+           "{{data}}", "{{framing}}", "{{defect}}"]
+[[node.file]]
+name = "hosts"
+text = "{{hosts}}"
+[node.prepare]
+command = ["{sys.executable}", "-Sc", "import os; os.chdir('{{data}}'); os.mkdir('prepared'); \
+os.write(os.open('prepared/name', os.O_CREAT | os.O_WRONLY), b'{{node}}')"]
+[lists.hosts]
+each = "{{node}}={{host}}"
+[client.read]
+request = "POST /"
+body = '{{"type":"read","key":"{{key}}"}}'
+value = "/value"
+none_status = 404
+[client.write]
+request = "POST /"
+body = '{{"type":"write","key":"{{key}}","value":{{value}}}}'
+[[client.definite]]
+status = 503
+"""
+HOOKS = f"""[fault.poke]
+inject.command = ["{sys.executable}", "-Sc", "import socket; socket.create_connection(('{{host}}', {{client_port}}))"]
+[fault.piped]
+inject.command = ["sh", "-c", "echo a | cat"]
+[fault.signal]
+inject.command = ["kill", "-0", "{{pid}}"]
+"""
+DECODER = """import base64, json, sys
+buffers = {}
+for line in sys.stdin:
+    request, messages = json.loads(line), []
+    old = buffers.get(request["stream"], b"")
+    data, at = old + base64.b64decode(request["base64"]), 0
+    while len(data) >= at + 4 and len(data) >= (end := at + 4 + int.from_bytes(data[at:at + 4], "big")):
+        messages.append({"end": end - len(old), "body": json.loads(data[at + 4:end])})
+        at = end
+    buffers[request["stream"]] = data[at:]
+    print(json.dumps({"messages": messages}), flush=True)
+"""
+
+
+class Store(Case):
+    def threaded(self, code, defect, flags="--faults none", *arguments, rate=60):
+        return self.squall(code, f"sim --jobs 1 --seed 1 {SHORT} --rate {rate} --no-shrink {flags} --bin",
+                           sys.executable, "--", "-S", STORE, defect, *arguments)
+
+
+class Programs(Store):
+    def test_a_race_is_found_and_its_twin_passes(self):
+        flags = "--faults stall --seeds"
+        self.threaded(0, "none", f"{flags} 4", rate=300)
+        self.assertIn("linearizable", self.threaded(1, "race", f"{flags} 40", rate=300))
+
+    def test_only_power_loss_takes_unsynced_data(self):
+        self.threaded(0, "none", "--faults power")
+        self.threaded(0, "unsynced", "--faults kill")
+        self.threaded(1, "unsynced", "--faults power --seeds 5")
+
+    def test_a_plan_repeats_with_its_clocks_entropy_and_addresses(self):
+        self.threaded(0, "none", "--faults kill,stall,clock")
+        self.assertEqual(json.loads(self.read("plan.json"))["system"], "maelstrom")
+        first = self.read("history.jsonl"), self.read("nodes/1/log")
+        starts = {line.split(" with ")[1] for line in first[1].splitlines()}
+        self.assertGreater(len(starts), 1)
+        self.squall(0, "sim --plan runs/latest/plan.json")
+        self.assertEqual((self.read("history.jsonl"), self.read("nodes/1/log")), first)
+
+    def test_an_unsupported_call_is_unknown_and_named(self):
+        target = self.folder / "outside"
+        for defect, words in [("fork", "called clone to start a child process"), ("call", "called link, which"),
+                              ("flag", "called openat with the flags 0x2000"), ("outside", f"to change {target}")]:
+            with self.subTest(defect):
+                output = self.threaded(2, defect, "--faults none", target)
+                self.assertRegex(output, r"UNKNOWN: protocol: a limit of the simulator .* of n1")
+                self.assertIn(words, output)
+                self.assertIn("_PyEval_EvalFrameDefault", self.read("report.md"))
+        self.assertFalse(target.exists())
+
+    def test_no_real_socket_is_opened(self):
+        with socket.create_server(("127.0.0.1", 0)) as server:
+            self.threaded(0, "dial", "--faults none", server.getsockname()[1])
+            self.assertIn("dialed: 111", self.read("nodes/1/log"))
+            server.setblocking(False)
+            self.assertRaises(BlockingIOError, server.accept)
+
+    def test_a_crash_shows_its_message_and_stack_and_replays_alone(self):
+        self.assertIn("exit code 7", self.threaded(1, "exit"))
+        output = self.threaded(1, "fault")
+        self.assertIn("signal 11 (Segmentation fault)", output)
+        self.assertIn("the last words", output)
+        self.assertIn("ffi_call", self.read("report.md"))
+        replayed = subprocess.run(["sh", self.folder / "runs/latest/nodes/1/replay.sh"], env=self.environment,
+                                  text=True, capture_output=True, check=True).stderr
+        self.assertRegex(replayed, r"(?s)the last words.*ended with signal 11.*ffi_call")
+
+    def test_polling_lets_time_pass(self):
+        self.threaded(0, "poll")
+
+    def test_a_static_program_is_refused_with_an_alternative(self):
+        static = shutil.which("ldconfig", path="/usr/sbin:/sbin")
+        output = self.squall(64, "sim --system maelstrom --bin", static)
+        self.assertIn("is statically linked, which the simulator cannot run unchanged; use squall run", output)
+        output = self.squall(2, f"sim {SHORT} --system maelstrom --bin /bin/sh -- -c", f"exec {static} -V")
+        self.assertIn("which is statically linked", output)
+
+
+class Commands(Store):
+    def test_a_spinning_thread_is_a_limit(self):
+        self.assertIn("computed for 5 s without a call", self.threaded(2, "spin", "--faults none --init-timeout 100"))
+
+    def test_a_run_that_does_not_repeat_is_a_limit(self):
+        # The map of a process has the inode numbers of its memory files.
+        script = self.folder / "mapper.py"
+        script.write_text("import mmap, os, runpy\nfile = os.open('/squall/tmp/x', os.O_RDWR | os.O_CREAT)\n"
+                          f"os.write(file, b'x')\nkept = mmap.mmap(file, 1)\nrunpy.run_path('{STORE}')\n")
+        output = self.squall(2, f"sim {SHORT} --faults none --bin", sys.executable, "--", script, "foreign-state")
+        self.assertIn("the simulated program is not deterministic", output)
+
+    def test_one_plan_runs_in_both_tiers(self):
+        self.threaded(0, "none", "--faults kill,pause")
+        shutil.copy(self.folder / "runs/latest/plan.json", self.folder)
+        self.squall(0, "run --plan plan.json")
+        self.squall(0, "sim --plan runs/latest/plan.json")
+
+    def test_the_search_finds_and_shrinks(self):
+        output = self.squall(1, "sim --search --seeds 100 --seed 1 --nodes 1 --election-timeout 0.2 --shrink-budget 5s",
+                             "--bin", sys.executable, "--", "-S", STORE, "unsynced")
+        self.assertIn("still fails", output)
+        self.squall(1, "sim --no-shrink --plan runs/latest/shrunk/plan.json")
+
+    def test_compare(self):
+        flags = "compare --tier sim --nodes 1 --election-timeout 0.2 --seed 1 --shrink-budget 1s --max-pairs 60"
+        base, patch = (f"{sys.executable} -S {STORE} {defect}" for defect in ("none", "unsynced"))
+        self.assertIn("introduces", self.squall(1, flags, "--base-cmd", base, "--patch-cmd", patch).lower())
+
+    def test_bisect(self):
+        def git(*words):
+            subprocess.run(["git", "-c", "user.name=a", "-c", "user.email=a@example.org", *words], cwd=self.folder,
+                           check=True, capture_output=True)
+
+        git("init")
+        program = self.folder / "store.py"
+        for number, defect in enumerate(["none", "none", "unsynced", "unsynced"]):
+            program.write_text(f"#!{sys.executable} -S\n# {number}\n"
+                               + STORE.read_text().replace("sys.argv[1]", repr(defect)))
+            program.chmod(0o755)
+            git("add", program)
+            git("commit", "-m", f"version {number}")
+        self.squall(1, f"sim --seed 1 --seeds 9 {SHORT} --no-shrink --faults power --bin", program)
+        output = self.squall(0, "bisect HEAD~3 HEAD --tier sim --build true --plan runs/latest/plan.json")
+        self.assertRegex(output, r"first bad commit.*version 2")
+
+    def test_a_suite_simulates_a_program_only_on_request(self):
+        text = (f'[suite]\nname = "s"\nbudget = "6s"\n[program.store]\nbin = "{sys.executable}"\n'
+                f'arguments = ["-S", "{STORE}", "none"]\nelection_timeout_s = 0.2\nemulate = true\n'
+                '[[matrix]]\nsystems = ["store"]\nnodes = [1]\nprofiles = ["kill+stall"]\ntime_limit = "3s"\nseeds = 1\n'
+                '[[matrix]]\nsystems = ["store"]\nnodes = [1]\nsearch = true\nseeds = 4\n')
+        (self.folder / "s.toml").write_text(text)
+        self.assertIn("sim/store/search/n1", self.squall(0, "suite s.toml"))
+        (self.folder / "s.toml").write_text(text.replace("emulate = true", ""))
+        self.assertIn("emulate = true", self.squall(64, "suite s.toml"))
+
+
+class Services(Case):
+    def service(self, code, flags, more=""):
+        (self.folder / "bridge.toml").write_text(SERVICE + more)
+        return self.squall(code, "sim --system bridge.toml --seed 1 --nodes 3 --time-limit 4 --interval 1 --rate 15 "
+                                 f"--write-once-rate 0 --no-shrink {flags}")
+
+    def test_lines_of_json_get_the_rules_of_raft(self):
+        self.assertRegex(self.service(0, "--faults partition,kill"), r"rules +1[4-9] of 32")
+        self.assertRegex(self.service(1, "--faults partition,kill --set defect=generous --seeds 5"), "INVALID: vote-")
+
+    def test_other_messages_need_a_decoder(self):
+        flags = "--faults partition --set framing=length"
+        self.assertRegex(self.service(0, flags), r"rules +0 of 32.*peers\.decoder")
+        (self.folder / "decoder.py").write_text(DECODER)
+        table = f'[peers]\ndecoder = ["{sys.executable}", "{{folder}}/decoder.py"]\n'
+        self.assertRegex(self.service(0, flags, table), r"rules +1[4-9] of 32")
+        for script, words in [("print('[]')", "must be a JSON object"), ("raise SystemExit(3)", "exit code 3")]:
+            (self.folder / "decoder.py").write_text(script)
+            self.assertRegex(self.service(3, flags, table), f"the hook peers.decoder is broken.*{words}")
+
+    def test_a_hook_runs_or_is_left_out_with_its_fault(self):
+        self.assertRegex(self.service(0, "--faults poke", HOOKS), r"poke +[1-9] injected")
+        report = self.read("report.md")
+        self.assertRegex(report, r"user:piped is left out, because its hook .* to start a child process")
+        self.assertRegex(report, r"user:signal is left out, because its hook .* needs the \\?\{pid\\?\}")
+        self.assertIn("is not possible", self.service(64, "--faults piped", HOOKS))
+
+    def test_a_wrong_command_is_void(self):
+        (self.folder / "bridge.toml").write_text(SERVICE.replace("raft_service.py", "missing.py"))
+        self.assertRegex(self.squall(3, "sim --system bridge.toml"), r"(?s)ended at the start with exit code 2.*missing")
+
+    def test_raft_node_with_its_client_program_hooks_and_traces(self):
+        flags = "sim --system raft-node-service --seed 1 --nodes 3 --time-limit 5 --rate 20 --no-shrink --faults"
+        self.assertRegex(self.squall(0, f"{flags} transfer,power"), r"transfer +[1-9] injected; leaders changed [1-9]")
+        self.assertIn("applied-hash", self.checks("valid"))
+
+
+if __name__ == "__main__":
+    unittest.main(argv=[sys.argv[0], *sys.argv[2:]])
