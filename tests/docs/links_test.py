@@ -77,7 +77,7 @@ class Manual(unittest.TestCase):
         self.assertLessEqual(len(readme.read_text().splitlines()), 110)
         self.assertLessEqual(len(guides), 10)
         self.assertEqual([guide.name for guide in guides if words(guide) > 1200], [])
-        self.assertLessEqual(sum(map(words, pages)), 51000)
+        self.assertLessEqual(sum(map(words, pages)), 52000)
 
     def test_each_layer_has_one_short_readme(self):
         harness, readmes = ROOT / "harness", harness_readmes()

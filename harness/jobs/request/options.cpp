@@ -189,7 +189,7 @@ constexpr auto option_table = std::to_array<Option>({
      .group = system_group,
      .help = "System under test (see squall list), or a service definition "
              "(docs/guides/service.md), which also replaces that of a stored plan; default: "
-             "raft-node; with --bin, maelstrom, or host in the simulator"},
+             "raft-node; with --bin, maelstrom, or host if the simulator finds it to be one"},
     {.name = "nodes",
      .key = "matrix.nodes",
      .type = Type::nodes,
