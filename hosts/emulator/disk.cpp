@@ -18,6 +18,8 @@ namespace {
 constexpr std::int64_t file_bytes_max = std::int64_t{256} << 20U;
 constexpr std::size_t flat_name_max = 255;
 constexpr std::size_t page_bytes = 4096;
+/// So many unchanged bytes of a mapped file are written again to keep its changes together.
+constexpr std::size_t joined_gap_max = 16 * page_bytes;
 
 std::uint64_t latest_number = 0;
 std::uint64_t latest_directory_id = 0;
@@ -175,7 +177,7 @@ void Inode::write(std::int64_t offset, std::string_view bytes) {
 
 void Inode::resize(std::int64_t new_size) {
     if (new_size > size) {
-        write(new_size - 1, std::string_view("", 1));
+        write(new_size - 1, std::string(1, '\0'));
     } else if (new_size < size) {
         require_writable();
         kernel(SYS_ftruncate, memory_file, new_size);
@@ -217,13 +219,24 @@ void Inode::publish_stores() {
     if (!on_disk() || content == published_) {
         return;
     }
+    // A kill may fall between two writes, but the order of the stores is unknown. Nearby pages
+    // therefore share one write. Distant ones go backwards, because headers tend to commit data.
+    std::vector<std::pair<std::size_t, std::size_t>> spans;
     for (std::size_t at = 0; at < content.size(); at += page_bytes) {
         const std::string_view page = content.substr(at, page_bytes);
         if (published_.compare(at, page.size(), page) != 0) {
             published_.replace(at, page.size(), page);
-            tell("write",
-                 number_field("offset", static_cast<std::int64_t>(at)) + bytes_field(page));
+            if (spans.empty() || at - spans.back().second > joined_gap_max) {
+                spans.emplace_back(at, at);
+            }
+            spans.back().second = at + page.size();
         }
+    }
+    for (; !spans.empty(); spans.pop_back()) {
+        const auto [begin, end] = spans.back();
+        tell("write",
+             number_field("offset", static_cast<std::int64_t>(begin)) +
+                 bytes_field(content.substr(begin, end - begin)));
     }
 }
 
