@@ -108,6 +108,13 @@ void Inode::require_writable() const {
     }
 }
 
+void Inode::begin_change() const {
+    require_writable();
+    if (persistence == Persistence::disk) {
+        publish_mapped_stores();
+    }
+}
+
 void Inode::attach(const std::string& name, std::shared_ptr<Inode> child) {
     child->parent = this;
     child->name_ = name;
@@ -115,7 +122,7 @@ void Inode::attach(const std::string& name, std::shared_ptr<Inode> child) {
 }
 
 std::shared_ptr<Inode> Inode::create(const std::string& name, bool is_directory) {
-    require_writable();
+    begin_change();
     auto child = std::make_shared<Inode>(persistence, is_directory);
     child->directory_id = is_directory ? ++latest_directory_id : 0;
     child->modified_ = now();
@@ -125,16 +132,15 @@ std::shared_ptr<Inode> Inode::create(const std::string& name, bool is_directory)
 }
 
 void Inode::unlink() {
-    require_writable();
+    begin_change();
     tell("remove");
     const std::string name = name_;
     std::exchange(parent, nullptr)->entries.erase(name);
 }
 
 void Inode::move_to(Inode& target, const std::string& name) {
-    require_writable();
+    begin_change();
     ensure(target.persistence == persistence, "a rename stays on its file system");
-    publish_stores();
     if (const std::shared_ptr<Inode> replaced = target.find(name); replaced && directory) {
         replaced->unlink();
     } else if (replaced) {
@@ -161,7 +167,7 @@ void Inode::store(std::int64_t offset, std::string_view bytes) {
 }
 
 void Inode::write(std::int64_t offset, std::string_view bytes) {
-    require_writable();
+    begin_change();
     if (persistence == Persistence::trace && name_.starts_with("trace")) {
         // The content is not needed here, and a long run would make much of it.
         size = offset + std::ssize(bytes);
@@ -179,7 +185,7 @@ void Inode::resize(std::int64_t new_size) {
     if (new_size > size) {
         write(new_size - 1, std::string(1, '\0'));
     } else if (new_size < size) {
-        require_writable();
+        begin_change();
         kernel(SYS_ftruncate, memory_file, new_size);
         size = new_size;
         modified_ = now();
@@ -188,17 +194,22 @@ void Inode::resize(std::int64_t new_size) {
     }
 }
 
-void Inode::sync() {
+void Inode::sync(std::int64_t begin, std::int64_t end) {
     if (!on_disk()) {
         return;
     }
-    publish_stores();
+    begin_change();
     // Operations directly before an asynchronous sync could still be lost in a kill, although
     // their calls have returned. Any other effect in between makes them finish first.
     tell_squall("log", bytes_field({}));
     const std::uint64_t id = *pending_syncs.insert(++latest_sync).first;
     const std::string field = number_field("id", static_cast<std::int64_t>(id));
-    directory ? tell_squall("sync_directory", field) : tell("sync", field);
+    if (directory) {
+        const std::string prefix = directory_id == 0 ? "" : std::to_string(directory_id) + ":";
+        tell_squall("sync_directory", field + text_field("prefix", prefix));
+    } else {
+        tell("sync", field + number_field("begin", begin) + number_field("end", end));
+    }
     wait_until([id] { return !pending_syncs.contains(id); });
 }
 

@@ -44,8 +44,9 @@ class Inode : public std::enable_shared_from_this<Inode> {
     /// The same without an effect.
     void store(std::int64_t offset, std::string_view bytes);
     void resize(std::int64_t new_size);
-    /// Suspends the calling thread until the disk has finished.
-    void sync();
+    /// Suspends the calling thread until the disk has finished. A range that is not empty limits
+    /// the sync to those bytes, as for a synchronous write.
+    void sync(std::int64_t begin = 0, std::int64_t end = 0);
 
     /// The program can now change the content without a call.
     void watch_stores();
@@ -65,6 +66,9 @@ class Inode : public std::enable_shared_from_this<Inode> {
     std::uint64_t directory_id = 0;
 
   private:
+    /// Earlier stores to mapped files must reach the disk first, because a kill cannot lose them.
+    void begin_change() const;
+
     [[nodiscard]] bool on_disk() const {
         return persistence == Persistence::disk && parent != nullptr;
     }

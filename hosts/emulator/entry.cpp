@@ -6,6 +6,7 @@
 
 #include <csignal>
 #include <cstring>
+#include <sys/auxv.h>
 #include <sys/prctl.h>
 #include <sys/resource.h>
 #include <sys/time.h>
@@ -212,6 +213,9 @@ void take_clocks() {
         add();
     }
     start_scheduler(open_channel(environment));
+    constexpr std::size_t auxiliary_random_bytes = 16;
+    fill_random(
+        {word_cast<char*>(static_cast<long>(getauxval(AT_RANDOM))), auxiliary_random_bytes});
     for (; *environment != nullptr; ++environment) {
         if (std::string_view(*environment).starts_with(directory_variable)) {
             emulate(SYS_chdir, {word_cast<long>(*environment + directory_variable.size())});

@@ -241,9 +241,10 @@ long OpenFile::write_at(std::string_view bytes, std::int64_t offset) {
     if (!writable() || !inode) {
         return -EBADF;  // A real file is never writable.
     }
-    inode->write((flags & O_APPEND) != 0 ? inode->size : offset, bytes);
-    if ((flags & O_DSYNC) != 0) {
-        inode->sync();
+    const std::int64_t begin = (flags & O_APPEND) != 0 ? inode->size : offset;
+    inode->write(begin, bytes);
+    if ((flags & O_DSYNC) != 0 && !bytes.empty()) {
+        inode->sync(begin, begin + std::ssize(bytes));
     }
     return std::ssize(bytes);
 }

@@ -74,15 +74,16 @@ std::string current_directory() {
 }
 
 /// The number of processors and the limits of control groups would change the number of threads.
-bool is_hidden(std::string_view path) {
-    return (path.starts_with("/proc/") && path != "/proc/self/exe" && path != "/proc/self/maps") ||
-           path.starts_with("/sys/");
+/// `top` is the first directory of the path in its normal form.
+bool is_hidden(std::string_view top, std::string_view path) {
+    return (top == "proc" && path != "/proc/self/exe" && path != "/proc/self/maps") || top == "sys";
 }
 
 /// The path begins with a slash, which stands for `start` if there is one.
 Place walk(const std::string& absolute, std::shared_ptr<Inode> start = nullptr) {
     Place place{.inode = std::move(start)};
     std::size_t depth = 0;  // Of the real directories that the path has entered.
+    std::string top;
     for (std::size_t begin = 1, end = 0; begin <= absolute.size(); begin = end + 1) {
         end = std::min(absolute.find('/', begin), absolute.size());
         const std::string name = absolute.substr(begin, end - begin);
@@ -108,6 +109,7 @@ Place walk(const std::string& absolute, std::shared_ptr<Inode> start = nullptr) 
         } else if (depth == 0 && name == tree_root.substr(1)) {
             place.inode = root_directory().shared_from_this();
         } else {
+            top = depth == 0 ? name : top;
             depth = name != ".." ? depth + 1 : depth - std::min<std::size_t>(depth, 1);
         }
     }
@@ -115,7 +117,7 @@ Place walk(const std::string& absolute, std::shared_ptr<Inode> start = nullptr) 
         place.ends_with_slash = absolute.ends_with('/');
         return place;
     }
-    return is_hidden(absolute) ? Place{.error = -ENOENT} : Place{.real = absolute};
+    return depth > 1 && is_hidden(top, absolute) ? Place{.error = -ENOENT} : Place{.real = absolute};
 }
 
 Place resolve(int directory, const char* path) {

@@ -25,6 +25,8 @@ namespace {
 
 constexpr Nanos clock_tick = 50;
 constexpr Nanos wall_clock_start = 1'700'000'000 * second;
+/// Programs take a monotonic time of zero for the distant past.
+constexpr Nanos uptime_at_start = 100'000 * second;
 
 /// Computing takes no virtual time, so a program that polls would never let any pass. After this
 /// many points, a step is cut short. If that repeats, the program only polls, and gets fewer.
@@ -132,7 +134,8 @@ long futex(
     if (*word != value) {
         return -EAGAIN;
     }
-    const Nanos offset = (operation & FUTEX_CLOCK_REALTIME) != 0 ? wall_clock_start : 0;
+    const Nanos offset =
+        (operation & FUTEX_CLOCK_REALTIME) != 0 ? wall_clock_start : uptime_at_start;
     const Nanos deadline =
         command == FUTEX_WAIT || time == nullptr ? deadline_after(time) : to_nanos(*time) - offset;
     Fiber* self = running;
@@ -221,7 +224,7 @@ Nanos read_clock() {
 Nanos clock_offset(clockid_t clock) {
     const bool wall =
         clock == CLOCK_REALTIME || clock == CLOCK_REALTIME_COARSE || clock == CLOCK_TAI;
-    return wall ? wall_clock_start : 0;
+    return wall ? wall_clock_start : uptime_at_start;
 }
 
 Nanos to_nanos(const timespec& time) {

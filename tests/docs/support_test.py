@@ -15,6 +15,8 @@ SIMULATED = ["--nodes", "2", "--time-limit", "1", "--rate", "20"]
 RUNS = {
     ("sim", "raft-node"): SIMULATED,
     ("sim", "host"): [*SIMULATED, "--bin", EXAMPLE],
+    ("sim", "maelstrom"): [*SIMULATED, "--system", "maelstrom", "--bin", EXAMPLE, "--election-timeout", "600ms"],
+    ("sim", "service"): [*SIMULATED, "--system", "raft-node-service"],
     ("run", "raft-node"): REAL,
     ("run", "maelstrom"): [*REAL, "--bin", EXAMPLE, "--election-timeout", "600ms"],
     ("run", "service"): [*REAL, "--system", "raft-node-service", "--network", "loopback"],

@@ -70,7 +70,7 @@ HostOffer offer_for(const Plan& plan) {
     HostOffer offer;
     offer.emulated = true;
     offer.workloads = {plan.workload};
-    offer.connections = !plan.service.empty();
+    offer.connections = plan.has(Ability::namespaces);
     offer.election_timeout = plan.timing.election_max;
     offer.faults.insert(offer.faults.end(), {"stall", "stall:threads", "restore", "transfer"});
     if (changes_members(plan)) {
@@ -79,8 +79,7 @@ HostOffer offer_for(const Plan& plan) {
     for (const auto& [name, values] : plan.changeable_settings) {
         offer.settings[name] = values;
     }
-    const auto service = services::definition_of(plan);
-    if (!plan.leader_pattern.empty() && !(service && service->writes_traces()) &&
+    if (!plan.leader_pattern.empty() && !services::writes_traces(plan) &&
         maelstrom::LeaderPattern(plan.leader_pattern).tells_terms()) {
         offer.traces = {"role"};
     }

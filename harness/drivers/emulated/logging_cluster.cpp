@@ -50,6 +50,15 @@ void LoggingCluster::conclude(RunRecord& record, std::span<const NodeId> without
     HostedCluster::conclude(record, without);
     record.host_elections.reset();
     check_trace_files(record);
+    for (NodeId id = 1; id <= plan_.nodes; ++id) {
+        if (const auto& counters = member(id).node.disk().counters();
+            counters.write_errors + counters.sync_errors + counters.refusals_for_room > 0) {
+            record.remarks.emplace_back(
+                "a disk error cuts the power of a simulated node, so only squall run tests how the "
+                "program handles it");
+            break;
+        }
+    }
 }
 
 /// A program may buffer its events, so they need not have come in the order in which they happened.

@@ -60,6 +60,10 @@ class ServiceCluster final : public LoggingCluster {
 
     void conclude(RunRecord& record, std::span<const NodeId> without) override {
         LoggingCluster::conclude(record, without);
+        // A service has no protocol to follow, so this check only reports limits.
+        std::erase_if(record.wiring_checks, [](const checker::Check& check) {
+            return check.name == "protocol" && check.verdict == checker::Verdict::valid;
+        });
         std::ranges::move(control_->checks(), std::back_inserter(record.wiring_checks));
         std::ranges::move(control_->remarks(), std::back_inserter(record.remarks));
         if (const process::BrokenHook hook = control_->hooks().broken();

@@ -179,6 +179,20 @@ std::optional<Effect> emulator_effect(std::string_view type, Json& body) {
                              services::from_base64(text_field(body, "base64")).value_or(""),
                              type == "trace" ? file_field(body, "file") : ""};
     }
+    if (type == "sync_directory") {
+        return DiskOperation{DiskOperation::Kind::sync_directory,
+                             text_field(body, "prefix"),
+                             {},
+                             optional_number(body, "id")};
+    }
+    if (type == "sync" && checker::number(body, "begin") < checker::number(body, "end")) {
+        return DiskOperation{
+            DiskOperation::Kind::sync,
+            file_field(body, "file"),
+            {},
+            optional_number(body, "id"),
+            {disk::ByteRange{checker::number(body, "begin"), checker::number(body, "end")}, true}};
+    }
     if (type == "limit") {
         throw HostFailure{.problem = history::visible_line(text_field(body, "problem")),
                           .remedy = text_field(body, "remedy"),
@@ -203,15 +217,15 @@ Effect effect_for_squall(Json& body, std::uint32_t nodes, const HostOffer& offer
         check_event(event, nodes);
         return event;
     }
+    if (std::optional<Effect> emulated =
+            offer.emulated ? emulator_effect(type, body) : std::nullopt) {
+        return std::move(*emulated);
+    }
     if (std::optional<DiskOperation> operation = disk_operation(type, body)) {
         return std::move(*operation);
     }
     if (type == "members") {
         return members_report(body, nodes);
-    }
-    if (std::optional<Effect> emulated =
-            offer.emulated ? emulator_effect(type, body) : std::nullopt) {
-        return std::move(*emulated);
     }
     if (type == "crashed") {
         if (const auto limit = runtime_limit_in(text_field(body, "message"))) {

@@ -10,6 +10,7 @@
 #include <variant>
 
 #include "checker/trace/trace.hpp"
+#include "harness/drivers/disk/unsynced_file.hpp"
 #include "harness/drivers/lockstep/host.hpp"
 #include "harness/run/place.hpp"
 #include "harness/run/plan/host_offer.hpp"
@@ -46,6 +47,7 @@ struct DiskOperation {
     std::string file;
     std::string text;                     ///< The bytes to write, or the new name.
     std::optional<std::uint64_t> number;  ///< The offset, the new size, or the id of a sync.
+    disk::SyncScope scope{};              ///< Only the emulator narrows it.
 
     [[nodiscard]] bool is_sync() const { return kind >= Kind::sync; }
 };

@@ -343,16 +343,20 @@ void HostedCluster::host_failed(NodeId id, const HostFailure& failure) {
                                           session_.transcript.place(id),
                                           session_.offer.emulated ? "program" : "host",
                                           failure.problem);
-    const bool limit = !failure.remedy.empty();
-    SQUALL_ASSERT(!(limit && failure.crash));
+    SQUALL_ASSERT(failure.remedy.empty() || !failure.crash);
+    // The emulator reports each end of its program, so any other end happened outside it.
+    const std::string remedy = failure.crash && session_.offer.emulated
+                                   ? "the emulator was not loaded or failed, so see the node's log"
+                                   : failure.remedy;
+    const bool limit = !remedy.empty();
     if (limit) {
-        violation_ = {.name = "protocol",
-                      .detector = "protocol",
-                      .verdict = checker::Verdict::unknown,
-                      .reason = fmt::format(
-                          "a limit of the simulator was reached: {}; {}", words, failure.remedy),
-                      .details = stack_lines(failure.stack),
-                      .node = id};
+        violation_ = {
+            .name = "protocol",
+            .detector = "protocol",
+            .verdict = checker::Verdict::unknown,
+            .reason = fmt::format("a limit of the simulator was reached: {}; {}", words, remedy),
+            .details = stack_lines(failure.stack),
+            .node = id};
     } else if (failure.crash && id != 0) {
         crashed(member(id), words, std::move(errors));
     } else {

@@ -74,11 +74,12 @@ std::string HostedNode::line_from_squall(std::string_view fields) const {
 }
 
 void HostedNode::open_files() {
-    if (!plan_.ordered_journal) {
+    const bool emulated = plan_.has(Ability::emulation);
+    if (!plan_.ordered_journal && !emulated) {
         life_.files =
             std::make_unique<HostedFiles>(disk_, plan_.strict_names, unsynced_truncation_);
     } else if (!journaled_) {
-        journaled_.emplace(disk_, plan_.strict_names, plan_.seed + server_);
+        journaled_.emplace(disk_, plan_.strict_names, plan_.seed + server_, emulated);
     }
 }
 

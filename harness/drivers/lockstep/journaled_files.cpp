@@ -2,14 +2,19 @@
 
 #include <algorithm>
 #include <array>
+#include <charconv>
 #include <utility>
 
 namespace squall::harness::lockstep {
 
-JournaledFiles::JournaledFiles(sim::VirtualDisk& device, bool strict_names, std::uint64_t seed)
+JournaledFiles::JournaledFiles(sim::VirtualDisk& device,
+                               bool strict_names,
+                               std::uint64_t seed,
+                               bool nested)
     : device_(device),
       journal_({.strict_names = strict_names, .ordered_journal = true}),
-      tears_(seed, "torn-writes") {
+      tears_(seed, "torn-writes"),
+      nested_(nested) {
     device_.hold(*this);
 }
 
@@ -107,7 +112,7 @@ void JournaledFiles::settle(std::size_t calls) {
 
 void JournaledFiles::apply(const DiskOperation& operation) {
     const disk::InodeId id = find(operation.file);
-    const disk::Entry entry{directory, operation.file};
+    const disk::Entry entry = entry_of(operation.file);
     switch (operation.kind) {
         case DiskOperation::Kind::write:
             if (id == 0) {
@@ -127,16 +132,16 @@ void JournaledFiles::apply(const DiskOperation& operation) {
             truncate(files_.at(id), operation.number.value_or(0));
             break;
         case DiskOperation::Kind::rename:
-            change_names({{entry, id, 0}, {{directory, operation.text}, find(operation.text), id}});
+            change_names({{entry, id, 0}, {entry_of(operation.text), find(operation.text), id}});
             break;
         case DiskOperation::Kind::remove:
             change_names({{entry, id, 0}});
             break;
         case DiskOperation::Kind::sync:
-            journal_.sync_file(files_.at(id).unsynced, {});
+            journal_.sync_file(files_.at(id).unsynced, operation.scope);
             break;
         case DiskOperation::Kind::sync_directory:
-            journal_.sync_directory(directory);
+            journal_.sync_directory(entry.directory);
             break;
     }
 }
@@ -157,7 +162,10 @@ void JournaledFiles::truncate(File& file, std::uint64_t size) {
 }
 
 void JournaledFiles::change_names(const std::vector<disk::Rebinding>& rebindings) {
-    const disk::Position at = journal_.add_names(rebindings);
+    const auto& [entry, from, to] = rebindings.front();
+    const bool unlinks_directory =
+        nested_ && from != 0 && entry.name.find('@') != std::string::npos;
+    const disk::Position at = journal_.add_names(rebindings, unlinks_directory);
     if (const disk::InodeId named = rebindings.back().to; named != 0) {
         files_.at(named).unsynced.touch(at);
     }
@@ -197,6 +205,15 @@ void JournaledFiles::read_sizes() {
 disk::InodeId JournaledFiles::find(const std::string& name) const {
     const auto found = names_.find(name);
     return found == names_.end() ? 0 : found->second;
+}
+
+disk::Entry JournaledFiles::entry_of(const std::string& name) const {
+    constexpr disk::InodeId above_all_files = disk::InodeId{1} << 48U;
+    disk::InodeId parent = 0;
+    if (const std::size_t colon = name.find(':'); nested_ && colon != std::string::npos) {
+        std::from_chars(name.data(), &name[colon], parent);
+    }
+    return {parent == 0 ? directory : above_all_files + parent, name};
 }
 
 raft::storage::CrashLosses JournaledFiles::lose_power(std::uint64_t bits) {

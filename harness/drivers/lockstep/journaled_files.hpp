@@ -17,8 +17,12 @@ namespace squall::harness::lockstep {
 
 class JournaledFiles final : public sim::DiskContents {
   public:
-    /// Becomes the contents of `device`, which must outlive it.
-    JournaledFiles(sim::VirtualDisk& device, bool strict_names, std::uint64_t seed);
+    /// Becomes the contents of `device`, which must outlive it. If `nested`, names encode
+    /// directories as in hosts/emulator/disk.hpp.
+    JournaledFiles(sim::VirtualDisk& device,
+                   bool strict_names,
+                   std::uint64_t seed,
+                   bool nested = false);
 
     /// These three are as in HostedFiles.
     [[nodiscard]] std::string to_json(bool sparse = false) const;
@@ -47,11 +51,14 @@ class JournaledFiles final : public sim::DiskContents {
     void read_sizes();
     [[nodiscard]] disk::InodeId find(const std::string& name) const;
 
+    [[nodiscard]] disk::Entry entry_of(const std::string& name) const;
+
     static constexpr disk::InodeId directory = 1;
 
     sim::VirtualDisk& device_;
     disk::Journal journal_;
     history::Stream tears_;
+    bool nested_;
     std::map<std::string, disk::InodeId> names_;
     std::map<disk::InodeId, File> files_;
     disk::InodeId latest_inode_ = directory;

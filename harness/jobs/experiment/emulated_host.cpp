@@ -1,9 +1,12 @@
 #include "harness/jobs/experiment/emulated_host.hpp"
 
+#include <atomic>
 #include <filesystem>
 #include <fstream>
 #include <mutex>
 #include <sys/personality.h>
+#include <sys/stat.h>
+#include <sys/xattr.h>
 #include <utility>
 
 #include <fmt/format.h>
@@ -254,6 +257,17 @@ std::string obstacle_to_emulation(const std::string& program) {
         return fmt::format("{} is missing, and exists only for x86-64; use squall run",
                            emulator_library());
     }
+    if (emulator_library().find_first_of(" :") != std::string::npos) {
+        return fmt::format(
+            "{} cannot be preloaded; move Squall to a path without spaces and colons",
+            emulator_library());
+    }
+    if (struct stat file{};
+        (::stat(program.c_str(), &file) == 0 && (file.st_mode & (S_ISUID | S_ISGID)) != 0) ||
+        ::getxattr(program.c_str(), "security.capability", nullptr, 0) > 0) {
+        return fmt::format("{} gains privileges, so it would ignore the emulator; use a plain copy",
+                           program);
+    }
     const std::string_view kind =
         obstacle_in(program, [](const std::string& path, std::size_t offset, std::size_t size) {
             std::ifstream file(path, std::ios::binary);
@@ -288,13 +302,26 @@ std::string limit_of_command(const std::vector<std::string>& command) {
 }
 
 bool is_maelstrom_program(const std::vector<std::string>& command) {
-    const auto responds = [&command](std::string line, std::string_view type) {
-        const Probe result = probe(command, "bytes", std::move(line), type);
-        return result.output.find(type) != std::string::npos;
-    };
-    return obstacle_to_emulation(command.front()).empty() &&
-           responds(maelstrom::init_line(1, NodeNames(1), 1), "init_ok") &&
-           !responds(std::string(lockstep::hello_line), "hello_ok");
+    if (!obstacle_to_emulation(command.front()).empty()) {
+        return false;
+    }
+    const Probe init = probe(command, "bytes", maelstrom::init_line(1, NodeNames(1), 1), "init_ok");
+    const bool initializes = init.output.find("init_ok") != std::string::npos;
+    if ((!initializes && init.limit.empty()) ||
+        probe(command, "bytes", std::string(lockstep::hello_line), "hello_ok")
+                .output.find("hello_ok") != std::string::npos) {
+        return false;
+    }
+    // Hosts may do what the emulator forbids, so a limit cannot be an error.
+    if (static std::atomic<bool> warned; !initializes && !warned.exchange(true)) {
+        fmt::print(
+            stderr,
+            "squall: {} runs as a host, with real files and sockets, because in the emulator "
+            "it {}; choose with --system host or --system maelstrom\n",
+            command.front(),
+            init.limit);
+    }
+    return initializes;
 }
 
 }  // namespace squall::harness::experiment

@@ -153,8 +153,8 @@ Plan locate(const Request& request, const Machine& machine) {
         plan.program = request.list("arguments");
         plan.program.insert(plan.program.begin(), machine.path_of(bin));
     }
-    if (plan.system == host_system && !request.has("system") && machine.is_maelstrom_program &&
-        machine.is_maelstrom_program(plan.program)) {
+    if (!request.has("system") && !bin.empty() && request.tier == Tier::simulation &&
+        machine.is_maelstrom_program && machine.is_maelstrom_program(plan.program)) {
         plan.system = "maelstrom";
     }
     return plan;

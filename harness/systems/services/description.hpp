@@ -311,4 +311,7 @@ inline constexpr const char* uncaptured = "squall-not-yet-captured";
 [[nodiscard]] std::optional<Description> definition_of(const Plan& plan,
                                                        const Names& captured = {});
 
+/// Whether the plan has a definition whose nodes write traces.
+[[nodiscard]] bool writes_traces(const Plan& plan);
+
 }  // namespace squall::harness::services

@@ -337,4 +337,9 @@ Description read_description(const std::string& text,
     return Reader(text, name, captured).read();
 }
 
+bool writes_traces(const Plan& plan) {
+    const auto service = definition_of(plan);
+    return service && service->writes_traces();
+}
+
 }  // namespace squall::harness::services

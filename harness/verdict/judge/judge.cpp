@@ -351,24 +351,21 @@ RunVerdict merge(const RunRecord& record, const std::vector<Check>& checks) {
 
 std::vector<std::string> reasons_of(const RunRecord& record, const std::vector<Check>& checks) {
     std::vector<std::string> reasons;
-    const auto add = [&](Verdict verdict) {
+    const auto add = [&](Verdict verdict, const auto& wanted) {
         for (const Check& check : checks) {
-            if (check.verdict == verdict) {
+            if (check.verdict == verdict && wanted(check)) {
                 reasons.push_back(check.name + ": " + check.reason);
             }
         }
     };
-    add(Verdict::invalid);
+    add(Verdict::invalid, [](const Check& /*check*/) { return true; });
     if (!record.void_reason.empty()) {
         reasons.push_back("the harness failed: " + record.void_reason);
         return reasons;  // What could not be seen is no news after that.
     }
-    const auto invalid = std::ssize(reasons);
-    add(Verdict::unknown);
     // A limit of the simulator is the cause of whatever else is unknown.
-    std::stable_partition(reasons.begin() + invalid, reasons.end(), [](const std::string& reason) {
-        return reason.starts_with("protocol: a limit");
-    });
+    add(Verdict::unknown, [](const Check& check) { return check.name == "protocol"; });
+    add(Verdict::unknown, [](const Check& check) { return check.name != "protocol"; });
     return reasons;
 }
 

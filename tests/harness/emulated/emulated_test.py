@@ -126,13 +126,42 @@ class Programs(Store):
 
     def test_a_static_program_is_refused_with_an_alternative(self):
         static = shutil.which("ldconfig", path="/usr/sbin:/sbin")
-        output = self.squall(64, "sim --system maelstrom --bin", static)
+        output = self.squall(64, "sim --seed 1 --system maelstrom --bin", static)
         self.assertIn("is statically linked, which the simulator cannot run unchanged; use squall run", output)
-        output = self.squall(2, f"sim {SHORT} --system maelstrom --bin /bin/sh -- -c", f"exec {static} -V")
+        output = self.squall(2, f"sim --seed 1 {SHORT} --system maelstrom --bin /bin/sh -- -c", f"exec {static} -V")
         self.assertIn("which is statically linked", output)
 
 
+class Disks(Store):
+    def test_a_directory_sync_saves_only_its_own_names(self):
+        flags = "--faults power --strict-names --seeds"
+        self.threaded(0, "none", f"{flags} 3")
+        self.threaded(1, "wrong-directory", f"{flags} 20")
+
+    def test_a_synchronous_write_saves_only_its_own_bytes(self):
+        self.threaded(1, "header-only", "--faults power --seeds 20")
+
+    def test_a_kill_keeps_the_order_of_stores_and_writes(self):
+        self.threaded(0, "mapped", "--faults kill --seeds 6", rate=300)
+
+    def test_disk_errors_are_said_not_to_reach_the_program(self):
+        self.assertIn("only squall run tests how", self.threaded(0, "none", "--faults disk --seeds 6"))
+
+
 class Commands(Store):
+    def test_the_machine_shows_a_long_simulated_uptime_only(self):
+        self.threaded(0, "uptime")
+        self.assertIn("uptime: False True", self.read("nodes/1/log"))
+
+    def test_a_start_outside_the_emulator_is_announced(self):
+        output = self.squall(3, f"sim --seed 1 {SHORT} --bin /bin/sh -- -c", "echo a | cat >&2")
+        self.assertRegex(output, "runs as a host, with real files and sockets, because .* child process")
+
+    def test_a_privileged_program_is_refused(self):
+        program = Path(shutil.copy("/bin/cat", self.folder))
+        program.chmod(0o4755)
+        self.assertIn("gains privileges", self.squall(64, "sim --seed 1 --system maelstrom --bin", program))
+
     def test_a_spinning_thread_is_a_limit(self):
         self.assertIn("computed for 5 s without a call", self.threaded(2, "spin", "--faults none --init-timeout 100"))
 
@@ -218,7 +247,7 @@ class Services(Case):
 
     def test_a_wrong_command_is_void(self):
         (self.folder / "bridge.toml").write_text(SERVICE.replace("raft_service.py", "missing.py"))
-        self.assertRegex(self.squall(3, "sim --system bridge.toml"), r"(?s)ended at the start with exit code 2.*missing")
+        self.assertRegex(self.squall(3, "sim --system bridge.toml --seed 1"), r"(?s)ended at the start with exit code 2.*missing")
 
     def test_raft_node_with_its_client_program_hooks_and_traces(self):
         flags = "sim --system raft-node-service --seed 1 --nodes 3 --time-limit 5 --rate 20 --no-shrink --faults"

@@ -2,11 +2,13 @@
 It is correct with the defect "none". Most others strike at the twentieth request."""
 import ctypes
 import json
+import mmap
 import os
 import socket
 import sys
 import threading
 import time
+import uuid
 
 DEFECT = sys.argv[1]
 PATH = os.path.join(os.environ["SQUALL_DATA_DIR"], "sub", "journal")
@@ -35,8 +37,11 @@ def recover():
         key, values[key] = json.loads(line)
         whole += len(line)
     os.ftruncate(journal, whole)
+    if whole == 0:
+        os.write(journal, b" " * 4096 + b'["header", 0]\n')
     os.fsync(journal)
-    sync_directory(os.path.dirname(PATH))
+    if DEFECT != "wrong-directory":
+        sync_directory(os.path.dirname(PATH))
     sync_directory(os.environ["SQUALL_DATA_DIR"])
     return journal
 
@@ -54,7 +59,12 @@ def serve(request):
         else:
             values[body["key"]] = body.get("value", body.get("to"))
             os.write(JOURNAL, json.dumps([body["key"], values[body["key"]]]).encode() + b"\n")
-            if DEFECT != "unsynced":
+            if DEFECT == "mapped":
+                COUNT[:8] = (int.from_bytes(COUNT[:8], "big") + 1).to_bytes(8, "big")
+                os.pwrite(COPY, COUNT[:8], 0)
+            if DEFECT == "header-only":
+                os.pwrite(os.open(PATH, os.O_WRONLY | os.O_DSYNC), b" ", 0)
+            elif DEFECT != "unsynced":
                 os.fsync(JOURNAL)
             respond(request, type=body["type"] + "_ok")
 
@@ -82,12 +92,19 @@ MISDEEDS = {
     "fault": lambda: (print("the last words", file=sys.stderr), ctypes.string_at(0)),
     "exit": lambda: os._exit(7),
     "foreign-state": lambda: print(os.readlink("/proc/self/exe"), open("/proc/self/maps").read(), file=sys.stderr),
+    "uptime": lambda: (os.chdir("/"), print("uptime:", os.path.exists("proc/./uptime"), time.monotonic() > 3600,
+                                            file=sys.stderr)),
     "spin": spin,
     "poll": poll,
     "dial": dial,
 }
 JOURNAL = recover()
-print("started at", time.time(), "with", os.urandom(4).hex(), hash("text"), id(lock), file=sys.stderr)
+if DEFECT == "mapped":  # This is correct, as long as a kill keeps the order of a store and a later write.
+    MAPPED, COPY = (os.open(PATH + suffix, os.O_RDWR | os.O_CREAT) for suffix in (".count", ".copy"))
+    os.ftruncate(MAPPED, 8)
+    COUNT = mmap.mmap(MAPPED, 8)
+    assert COUNT[:8] >= os.pread(COPY, 8, 0)
+print("started at", time.time(), "with", uuid.uuid4().hex, hash("text"), id(lock), file=sys.stderr)
 for number, text in enumerate(sys.stdin):
     message = json.loads(text)
     if number == 20 and DEFECT in MISDEEDS:

@@ -475,8 +475,8 @@ class CampaignLoop {
     const bool transient_ = simulated_ && policy_.keeps == Keeps::one_example;
     const bool hosted_ = campaign_.planner.common().has(Ability::program);
     /// Whether the coverage of a host's code guides the search.
-    const bool covered_ = transient_ && options_.search &&
-                          campaign_.planner.common().has(Ability::lockstep) &&
+    const bool covered_ = transient_ && options_.search && hosted_ &&
+                          !campaign_.planner.common().has(Ability::emulation) &&
                           compare::work::writes_coverage(campaign_.planner.common());
     std::string root_ = options_.out;  ///< The parent of the runs. Empty: runs/.
     const Deadlines deadlines_ = campaign_deadlines(campaign_, SweepMeter::Clock::now());

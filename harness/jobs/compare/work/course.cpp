@@ -129,8 +129,10 @@ class Comparing {
                    std::chrono::duration<double>(share * session_.found.budget_seconds));
     }
 
+    [[nodiscard]] bool own_raft() const { return options_.has(Ability::own_raft); }
+
     [[nodiscard]] bool emulates_own_raft() const {
-        return options_.has(Ability::own_raft) && options_.simulates() && !options_.described() &&
+        return own_raft() && options_.simulates() && !options_.described() &&
                compare::changes_outside_core(session_.found.changes) &&
                experiment::this_machine().obstacle_to_emulation(sides_.base.node).empty();
     }
@@ -162,7 +164,7 @@ class Comparing {
             std::ranges::count(sides_.api_programs,
                                plan.program.front().substr(plan.program.front().rfind('/') + 1)) >
                 0;
-        const bool whole = options_.has(Ability::own_raft) && plan.has(Ability::emulation) &&
+        const bool whole = own_raft() && plan.has(Ability::emulation) &&
                            (of_api || plan.program.front().ends_with("/raft-node"));
         if (whole && (options_.tier == "sim" || !of_api)) {
             const ComparedSides programs = sides_.in_emulator();
@@ -228,7 +230,7 @@ class Comparing {
         if (decisive_share_ > 0) {
             warn_of_small_budget(decisive_share_, pacing);
         }
-        if (options_.has(Ability::own_raft)) {
+        if (own_raft()) {
             // The share of real processes may be shorter than one pair.
             pacing.run_time = std::clamp<Duration>((end - Clock::now()) / 4, {}, pacing.run_time);
             pacing.overtime_pairs = overtime_pairs;

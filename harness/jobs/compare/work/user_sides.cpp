@@ -224,7 +224,7 @@ campaign::NodeProgram user_side(const CompareOptions& options,
             if (!checkout->runs_own_files(flag, plan) && as_base) {
                 UserCheckout::refuse(flag, plan);
             }
-            if (&side.revision == &options.patch && options.has(Ability::lockstep)) {
+            if (&side.revision == &options.patch && options.simulates() && !options.emulates()) {
                 start_host_coverage(plan, *checkout, session, sides);
             }
         }

@@ -27,7 +27,8 @@ def live(*tasks, files=None):
     """Runs one life of a node, and returns the lines of its output and all its effects."""
     command = [*PROGRAM, "/squall/data", *tasks]
     environment = ENVIRONMENT | {"LD_PRELOAD": library}
-    encoded = {name: base64.b64encode(content).decode() for name, content in (files or {}).items()}
+    encoded = {name: {"size": len(content), "base64": base64.b64encode(content).decode()}
+               for name, content in (files or {}).items()}
     inbox = [{"type": "start", "life": 1, "seed": 1, "files": encoded, "program": {"streams": "bytes"}}]
     effects, now = [], 0
     with subprocess.Popen(command, env=environment, stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True) as node:
