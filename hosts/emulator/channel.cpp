@@ -13,7 +13,7 @@ namespace squall::emulator {
 
 namespace {
 
-constexpr std::size_t read_bytes = std::size_t{64} << 10U;
+constexpr std::size_t input_piece_bytes = std::size_t{64} << 10U;
 constexpr std::size_t last_words_bytes = std::size_t{4} << 10U;
 
 Incarnation self;
@@ -51,7 +51,7 @@ void flush_effects() {
 
 /// The line is valid until the next call. The process ends with its input.
 std::string_view next_line() {
-    static std::array<char, read_bytes> buffer;
+    static std::array<char, input_piece_bytes> buffer;
     for (std::size_t searched = input_taken;;) {
         if (const std::size_t end = input.find('\n', searched); end != std::string::npos) {
             const std::size_t begin = std::exchange(input_taken, end + 1);

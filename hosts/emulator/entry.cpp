@@ -297,6 +297,7 @@ SQUALL_REPLACE(pthread_mutex_unlock, [](int result) {
 [[gnu::visibility("default")]] unsigned replaced_random_device() asm(
     "_ZNSt13random_device9_M_getvalEv");
 
+// NOLINTNEXTLINE(readability-function-size): the kernel takes six arguments.
 long replaced_syscall(long number, long a, long b, long c, long d, long e, long f) {
     return enter_as_function(number, {a, b, c, d, e, f});
 }

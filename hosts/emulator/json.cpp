@@ -3,7 +3,8 @@
 #include <array>
 #include <charconv>
 
-#include <squall_host.h>
+#pragma GCC diagnostic ignored "-Wformat-nonliteral"
+#include "hosts/sdk/c/squall_host.h"
 
 namespace squall::emulator {
 

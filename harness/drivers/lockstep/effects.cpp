@@ -253,7 +253,9 @@ std::optional<Effect> read_usual(std::string_view line,
         if (wake && static_cast<double>(*wake) <= latest_wake) {
             return StepEnd{history::Time(static_cast<std::int64_t>(*wake))};
         }
-        if (std::optional<Effect> effect = frequent_effect(scanned, offer)) {
+        const bool has_range = offer.emulated && scanned.type == "sync";
+        if (std::optional<Effect> effect =
+                has_range ? std::nullopt : frequent_effect(scanned, offer)) {
             if (auto* event = std::get_if<checker::TraceBody>(&*effect)) {
                 check_event(*event, nodes);
             } else {

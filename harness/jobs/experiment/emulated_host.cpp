@@ -86,6 +86,24 @@ struct Probe {
     std::string limit;
 };
 
+/// Collects the output of a step, and confirms its syncs in `inbox`. Returns the next deadline.
+Time finish_probe_step(EmulatedHost& host, std::string& output, std::string& inbox) {
+    HostOffer offer;
+    offer.emulated = true;
+    for (;;) {
+        const lockstep::Effect effect = lockstep::read_effect(host.receive(), "n1", 1, offer);
+        if (const auto* written = std::get_if<lockstep::ProgramOutput>(&effect)) {
+            output += written->is_log ? "" : written->bytes;
+        } else if (const auto* disk = std::get_if<lockstep::DiskOperation>(&effect);
+                   disk && disk->is_sync()) {
+            inbox += emulated::line_to(
+                "n1", fmt::format(R"("type":"synced","id":{})", disk->number.value_or(0)));
+        } else if (const auto* end = std::get_if<lockstep::StepEnd>(&effect)) {
+            return end->wake;
+        }
+    }
+}
+
 /// Steps a program that has no peers, until it ends, writes `wanted`, or only waits.
 Probe probe(const std::vector<std::string>& words,
             const char* streams,
@@ -99,8 +117,6 @@ Probe probe(const std::vector<std::string>& words,
                                                {"RAFT_DATA_DIR", emulated::data_directory}}},
                                   .streams = streams,
                                   .input = std::move(input)};
-    HostOffer offer;
-    offer.emulated = true;
     Probe found;
     try {
         EmulatedHost host(std::chrono::seconds(3));
@@ -111,22 +127,10 @@ Probe probe(const std::vector<std::string>& words,
             host.send(
                 std::exchange(inbox, {}) +
                 emulated::line_to("n1", fmt::format(R"("type":"step","now":{})", now.count())));
-            for (bool ended = false; !ended;) {
-                const lockstep::Effect effect =
-                    lockstep::read_effect(host.receive(), "n1", 1, offer);
-                if (const auto* output = std::get_if<lockstep::ProgramOutput>(&effect)) {
-                    found.output += output->is_log ? "" : output->bytes;
-                } else if (const auto* disk = std::get_if<lockstep::DiskOperation>(&effect);
-                           disk && disk->is_sync()) {
-                    inbox += emulated::line_to(
-                        "n1", fmt::format(R"("type":"synced","id":{})", disk->number.value_or(0)));
-                } else if (const auto* end = std::get_if<lockstep::StepEnd>(&effect)) {
-                    ended = true;
-                    wake = found.output.find(wanted) != std::string::npos ? Time::max()
-                           : inbox.empty()                                ? end->wake
-                                                                          : now;
-                }
-            }
+            const Time due = finish_probe_step(host, found.output, inbox);
+            wake = found.output.find(wanted) != std::string::npos ? Time::max()
+                   : inbox.empty()                                ? due
+                                                                  : now;
         }
     } catch (const lockstep::HostFailure& failure) {
         found.limit = failure.problem;

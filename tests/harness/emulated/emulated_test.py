@@ -210,7 +210,8 @@ class Commands(Store):
     def test_a_suite_simulates_a_program_only_on_request(self):
         text = (f'[suite]\nname = "s"\nbudget = "6s"\n[program.store]\nbin = "{sys.executable}"\n'
                 f'arguments = ["-S", "{STORE}", "none"]\nelection_timeout_s = 0.2\nemulate = true\n'
-                '[[matrix]]\nsystems = ["store"]\nnodes = [1]\nprofiles = ["kill+stall"]\ntime_limit = "3s"\nseeds = 1\n'
+                '[[matrix]]\nsystems = ["store"]\nnodes = [1]\nprofiles = ["kill+stall"]\ntime_limit = "3s"\n'
+                'seeds = 1\n'
                 '[[matrix]]\nsystems = ["store"]\nnodes = [1]\nsearch = true\nseeds = 4\n')
         (self.folder / "s.toml").write_text(text)
         self.assertIn("sim/store/search/n1", self.squall(0, "suite s.toml"))
@@ -247,7 +248,8 @@ class Services(Case):
 
     def test_a_wrong_command_is_void(self):
         (self.folder / "bridge.toml").write_text(SERVICE.replace("raft_service.py", "missing.py"))
-        self.assertRegex(self.squall(3, "sim --system bridge.toml --seed 1"), r"(?s)ended at the start with exit code 2.*missing")
+        self.assertRegex(self.squall(3, "sim --system bridge.toml --seed 1"),
+                         r"(?s)ended at the start with exit code 2.*missing")
 
     def test_raft_node_with_its_client_program_hooks_and_traces(self):
         flags = "sim --system raft-node-service --seed 1 --nodes 3 --time-limit 5 --rate 20 --no-shrink --faults"

@@ -1,6 +1,7 @@
 """The example Raft as a service, with TCP between its nodes and HTTP for clients:
 raft_service.py NODE CONFIG DATA FRAMING DEFECT. FRAMING is "json" or "length". With the defect "generous", it grants
 every vote."""
+import contextlib
 import json
 import os
 import queue
@@ -35,10 +36,8 @@ def listen(port, handle):
             handle(stream)
 
     def guarded(connection):
-        try:
+        with contextlib.suppress(OSError, ValueError):
             serve(connection)
-        except (OSError, ValueError):
-            pass
 
     spawn(lambda: [spawn(guarded, server.accept()[0]) for _ in iter(int, 1)])
 

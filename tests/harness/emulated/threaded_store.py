@@ -9,6 +9,7 @@ import sys
 import threading
 import time
 import uuid
+from pathlib import Path
 
 DEFECT = sys.argv[1]
 PATH = os.path.join(os.environ["SQUALL_DATA_DIR"], "sub", "journal")
@@ -91,7 +92,7 @@ MISDEEDS = {
     "flag": lambda: os.open(PATH, os.O_RDONLY | os.O_ASYNC),
     "fault": lambda: (print("the last words", file=sys.stderr), ctypes.string_at(0)),
     "exit": lambda: os._exit(7),
-    "foreign-state": lambda: print(os.readlink("/proc/self/exe"), open("/proc/self/maps").read(), file=sys.stderr),
+    "foreign-state": lambda: print(Path("/proc/self/maps").read_text(), file=sys.stderr),
     "uptime": lambda: (os.chdir("/"), print("uptime:", os.path.exists("proc/./uptime"), time.monotonic() > 3600,
                                             file=sys.stderr)),
     "spin": spin,
