@@ -191,10 +191,16 @@ long exit_thread(int code) {
 int* replace_first_thread_id() {
     constexpr std::size_t searched_words = 256;
     const std::span block(word_cast<int*>(pthread_self()), searched_words);
-    const auto found = std::ranges::find(block, kernel(SYS_gettid));
-    ensure(found != block.end(), "the C library is glibc");
-    *found = process_id;
-    return &*found;
+    const long real_id = kernel(SYS_gettid);
+    // The field is aligned like a pointer. The words in between are the upper halves of pointers,
+    // which equal the valid id 32767.
+    std::size_t at = 0;
+    while (at < block.size() && block[at] != real_id) {
+        at += 2;
+    }
+    ensure(at < block.size(), "the C library is glibc");
+    block[at] = process_id;
+    return &block[at];
 }
 
 }  // namespace

@@ -23,15 +23,14 @@ def on_kernel(*tasks):
         return subprocess.check_output(command, env=ENVIRONMENT, stdin=subprocess.DEVNULL, text=True).splitlines()
 
 
-def live(*tasks, files=None):
+def live(*tasks, files=None, prefix=()):
     """Runs one life of a node, and returns the lines of its output and all its effects."""
-    command = [*PROGRAM, "/squall/data", *tasks]
-    environment = ENVIRONMENT | {"LD_PRELOAD": library}
+    command = [*prefix, "/usr/bin/env", f"LD_PRELOAD={library}", *PROGRAM, "/squall/data", *tasks]
     encoded = {name: {"size": len(content), "base64": base64.b64encode(content).decode()}
                for name, content in (files or {}).items()}
     inbox = [{"type": "start", "life": 1, "seed": 1, "files": encoded, "program": {"streams": "bytes"}}]
     effects, now = [], 0
-    with subprocess.Popen(command, env=environment, stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True) as node:
+    with subprocess.Popen(command, env=ENVIRONMENT, stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True) as node:
         while True:
             for body in [*inbox, {"type": "step", "now": now}]:
                 node.stdin.write(json.dumps({"src": "squall", "dest": "n1", "body": body}) + "\n")
@@ -102,6 +101,13 @@ class Kernel(unittest.TestCase):
 
     def test_waits(self):
         self.compare("waits:0:30", "EAGAIN EBADF EEXIST EINVAL ELOOP ENOENT EPIPE")
+
+    def test_a_process_id_may_equal_the_upper_half_of_a_pointer(self):
+        prefix = ["/usr/bin/setarch", "-R", "unshare", "-Urpf", "--mount-proc", "sh", "-ec",
+                  'echo 32766 >/proc/sys/kernel/ns_last_pid; "$@"; exit', "sh"]
+        if subprocess.run([*prefix, "true"], capture_output=True, check=False).returncode != 0:
+            self.skipTest("this machine does not let a user choose a process id")
+        self.assert_same(on_kernel("waits:0:2"), live("waits:0:2", prefix=prefix)[0])
 
     def test_the_next_life_finds_the_same_tree(self):
         first, effects = live("files:100:10", "tree")
