@@ -201,7 +201,7 @@ TEST_F(OwnProgram, FlagsThatMakeNoSenseAreRefused) {
     expect_usage_error(squall("run --system maelstrom"), "--bin");
     expect_usage_error(squall("run --system raft-node --bin ./x"), "--system maelstrom");
     expect_usage_error(squall("run -- --forget"), "--system maelstrom");
-    expect_usage_error(squall("sim --system maelstrom"), "cannot be simulated");
+    expect_usage_error(squall("sim --system maelstrom"), "--bin: is missing");
     expect_usage_error(squall("run --workload election"), "raft-node has no workload");
     expect_usage_error(squall("run --system maelstrom --bin ./x --latency -1"), "--latency");
     expect_usage_error(squall("run --system maelstrom --bin ./x --operation-timeout 0"),

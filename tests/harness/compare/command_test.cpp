@@ -68,7 +68,8 @@ TEST_F(Compare, SaysWhichFlagsBelongTogether) {
     expect_usage_error(squall("compare --base HEAD --patch x --base-cmd y"), "either");
     expect_usage_error(squall("compare --base-cmd y"), "--patch-cmd");
     expect_usage_error(squall("compare --base-cmd y --patch-cmd y --tier sim"), "as a host");
-    expect_usage_error(squall("compare --system etcd --patch-set a=b --tier sim"), "simulated");
+    expect_usage_error(squall("compare --base-cmd y --patch-cmd y --system host --tier process"),
+                       "only in the simulator");
     expect_usage_error(squall("compare --base HEAD --patch x --tier half"), "--tier");
     expect_usage_error(squall("compare --base HEAD --patch x --alpha 7"), "--alpha");
     expect_usage_error(squall("compare --base HEAD --patch x --pair none:1"), "--pair", "MIX:SEED");
