@@ -12,8 +12,8 @@ file(CONFIGURE OUTPUT call_names.inc CONTENT "${calls}" @ONLY)
 
 # entry.cpp comes last, because its constructor needs the objects of all other files.
 add_library(squall_emulator SHARED
-  calls.cpp channel.cpp clocks.cpp descriptors.cpp disk.cpp files.cpp heap.cpp json.cpp paths.cpp process.cpp
-  scheduler.cpp signals.cpp socket_calls.cpp sockets.cpp stack.cpp waiting.cpp
+  calls.cpp channel.cpp clocks.cpp copies.cpp descriptors.cpp disk.cpp files.cpp heap.cpp json.cpp paths.cpp
+  process.cpp scheduler.cpp signals.cpp socket_calls.cpp sockets.cpp stack.cpp waiting.cpp
   ${PROJECT_SOURCE_DIR}/harness/drivers/process/clock_shim/shim_vdso.cpp entry.cpp)
 target_include_directories(squall_emulator PRIVATE ${CMAKE_CURRENT_BINARY_DIR})
 target_link_libraries(squall_emulator PRIVATE squall_options squall::host ${CMAKE_DL_LIBS})

@@ -1,6 +1,7 @@
 #include "hosts/emulator/calls.hpp"
 
 #include "hosts/emulator/channel.hpp"
+#include "hosts/emulator/copies.hpp"
 #include "hosts/emulator/json.hpp"
 #include "hosts/emulator/scheduler.hpp"
 #include "hosts/emulator/stack.hpp"
@@ -48,6 +49,7 @@ long emulate(long number, const Arguments& arguments, const greg_t* registers) {
         const auto& [a, b, c, d, e, f] = arguments;
         return squall_kernel(number, a, b, c, d, e, f);
     }
+    admit_to_original(number, arguments);
     // An allocator that maps memory may hold a lock that makes no call when it is contended.
     if (number != SYS_mmap && number != SYS_mprotect) {
         scheduling_point();

@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "hosts/emulator/calls.hpp"
+#include "hosts/emulator/copies.hpp"
 #include "hosts/emulator/files.hpp"
 #include "hosts/emulator/json.hpp"
 #include "hosts/emulator/scheduler.hpp"
@@ -22,6 +23,7 @@ class StandardInput final : public Description {
     StandardInput() : Description(O_RDONLY) {}
 
     long read(std::span<char> into) override {
+        become_copy();
         return await(POLLIN | POLLHUP) ? take_bytes(waiting, into) : -EAGAIN;
     }
 

@@ -16,6 +16,7 @@
 
 #include "harness/drivers/process/clock_shim/shim_vdso.hpp"
 #include "hosts/emulator/calls.hpp"
+#include "hosts/emulator/copies.hpp"
 #include "hosts/emulator/scheduler.hpp"
 #include "hosts/emulator/signals.hpp"
 
@@ -212,7 +213,10 @@ void take_clocks() {
                            add_waiting_calls}) {
         add();
     }
-    start_scheduler(open_channel(environment));
+    start_scheduler();
+    if (!begin_as_original(environment)) {
+        seed_scheduler(open_channel(environment));
+    }
     constexpr std::size_t auxiliary_random_bytes = 16;
     fill_random(
         {word_cast<char*>(static_cast<long>(getauxval(AT_RANDOM))), auxiliary_random_bytes});
@@ -223,6 +227,13 @@ void take_clocks() {
     }
     take_clocks();
     take_signals();
+    trap_calls();
+    squall_traps_calls = SYSCALL_DISPATCH_FILTER_BLOCK;
+}
+
+}  // namespace
+
+void trap_calls() {
     set_inherited_traps(true);
     constexpr long return_bytes = 10;  // The only call that is never trapped lies in them.
     if (kernel(SYS_prctl,
@@ -234,10 +245,7 @@ void take_clocks() {
         reach_limit("needs syscall user dispatch, which this kernel lacks",
                     "use Linux 5.11 or later, or test real processes with squall run");
     }
-    squall_traps_calls = SYSCALL_DISPATCH_FILTER_BLOCK;
 }
-
-}  // namespace
 
 void set_inherited_traps(bool on) {
     const timeval period{on ? 1 : 0, 0};

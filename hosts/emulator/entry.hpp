@@ -6,6 +6,9 @@
 
 namespace squall::emulator {
 
+/// Sets the traps of a new process, including those that a fork does not inherit.
+void trap_calls();
+
 /// Undoes the traps that would outlive an exec, or restores them after one has failed.
 void set_inherited_traps(bool on);
 

@@ -282,15 +282,16 @@ long OpenFile::seek(std::int64_t offset, int whence) {
                                   : whence == SEEK_END ? file.st_size + offset
                                   : whence == SEEK_CUR ? position_ + offset
                                                        : offset;
-    if (!inode && S_ISDIR(file.st_mode)) {
-        return kernel(SYS_lseek, real_, offset, whence);
-    }
     return position < 0 ? -EINVAL : position_ = position;
 }
 
 long OpenFile::list(std::span<char> into) {
     if (!inode || !inode->directory) {
-        return kernel(SYS_getdents64, backing(), into.data(), into.size());
+        // The copies of a process share the kernel's position.
+        kernel(SYS_lseek, backing(), position_, SEEK_SET);
+        const long count = kernel(SYS_getdents64, backing(), into.data(), into.size());
+        position_ = kernel(SYS_lseek, backing(), 0, SEEK_CUR);
+        return count;
     }
     if (position_ == 0) {
         listing_ = {".", ".."};

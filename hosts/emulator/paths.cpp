@@ -9,6 +9,7 @@
 #include <unistd.h>
 
 #include "hosts/emulator/calls.hpp"
+#include "hosts/emulator/copies.hpp"
 #include "hosts/emulator/files.hpp"
 #include "hosts/emulator/scheduler.hpp"
 
@@ -107,6 +108,7 @@ Place walk(const std::string& absolute, std::shared_ptr<Inode> start = nullptr) 
         } else if (inside) {
             place = {.parent = place.inode, .name = name, .inode = place.inode->find(name)};
         } else if (depth == 0 && name == tree_root.substr(1)) {
+            become_copy();
             place.inode = root_directory().shared_from_this();
         } else {
             top = depth == 0 ? name : top;
@@ -117,7 +119,8 @@ Place walk(const std::string& absolute, std::shared_ptr<Inode> start = nullptr) 
         place.ends_with_slash = absolute.ends_with('/');
         return place;
     }
-    return depth > 1 && is_hidden(top, absolute) ? Place{.error = -ENOENT} : Place{.real = absolute};
+    return depth > 1 && is_hidden(top, absolute) ? Place{.error = -ENOENT}
+                                                 : Place{.real = absolute};
 }
 
 Place resolve(int directory, const char* path) {

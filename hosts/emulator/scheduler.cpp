@@ -15,6 +15,7 @@
 
 #include "history/random.hpp"
 #include "hosts/emulator/calls.hpp"
+#include "hosts/emulator/copies.hpp"
 
 extern "C" void squall_switch_stack(void** save, void* load);
 extern "C" void squall_enter_thread();
@@ -70,6 +71,7 @@ std::uint64_t below(std::uint64_t limit) {
 }
 
 void take_step(Nanos wake, std::uint64_t allowed_points) {
+    become_copy();
     clock_time = std::max(clock_time, next_step(wake));
     points_limit = points + allowed_points;
 }
@@ -205,12 +207,15 @@ int* replace_first_thread_id() {
 
 }  // namespace
 
-void start_scheduler(Nanos time) {
+void seed_scheduler(Nanos time) {
     constexpr std::array<std::uint64_t, 4> switch_rates{1, 4, 32, 1000};
-    clock_time = time;
+    clock_time = std::max(clock_time, time);
     schedule_state = history::mix(incarnation().seed);
     entropy_state = history::mix(schedule_state);
     switch_one_in = switch_rates.at(below(switch_rates.size()));
+}
+
+void start_scheduler() {
     writes_segment_base = (getauxval(AT_HWCAP2) & HWCAP2_FSGSBASE) != 0;
     fibers.push_back(
         std::make_unique<Fiber>(Fiber{.id = process_id,
@@ -252,6 +257,7 @@ Nanos deadline_after_ms(int timeout) {
 }
 
 void fill_random(std::span<char> bytes) {
+    become_copy_for_entropy();
     for (std::size_t at = 0; at < bytes.size(); at += sizeof(std::uint64_t)) {
         const std::uint64_t bits = history::mix(++entropy_state);
         std::memcpy(&bytes[at], &bits, std::min(sizeof(bits), bytes.size() - at));

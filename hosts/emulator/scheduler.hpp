@@ -15,8 +15,11 @@ namespace squall::emulator {
 
 inline constexpr int process_id = 1000;
 
-/// Makes the caller the first fiber, at the time of the first step.
-void start_scheduler(Nanos time);
+/// Makes the caller the first fiber.
+void start_scheduler();
+
+/// Takes the seed of the incarnation, and the time of its first step.
+void seed_scheduler(Nanos time);
 
 [[nodiscard]] Nanos now();
 

@@ -79,7 +79,9 @@ for level in (["/clock_shim", "/disk_shim", "/volume"], ["/node", "/disk_server"
     below = below | {"harness/drivers/process" + part for part in level}
 # The proxy decodes and logs peer messages as the simulator does.
 MAY_INCLUDE["harness/drivers/process/socket"] = MAY_INCLUDE["harness/drivers/process/socket"] | {"harness/systems/messages", "raft"}
-MAY_INCLUDE["harness/drivers/process/stdio"] = MAY_INCLUDE["harness/drivers/process/stdio"] | {"harness/systems/dialect", "harness/systems/messages"}
+for part in ("stdio", "service"):
+    MAY_INCLUDE["harness/drivers/process/" + part] = MAY_INCLUDE["harness/drivers/process/" + part] | {
+        "harness/systems/dialect", "harness/systems/messages"}
 # The simulator of unchanged programs joins the lock-step driver and the clients of real services.
 MAY_INCLUDE["harness/drivers/emulated"] = MAY_INCLUDE["harness/drivers/lockstep"] | below | {"harness/drivers/lockstep"}
 # What runs an experiment, and what runs many: each knows what stands before it.

@@ -1,6 +1,6 @@
 squall_library(
   squall_harness_emulated COLD UNIT experiments
-  SOURCES byte_stream.cpp client_links.cpp helper.cpp launch.cpp logging_cluster.cpp
+  SOURCES client_links.cpp helper.cpp launch.cpp logging_cluster.cpp
           maelstrom_cluster.cpp peer_streams.cpp service_cluster.cpp
           virtual_runtime.cpp
   DEPS squall_harness_lockstep squall_harness_process

@@ -5,52 +5,27 @@
 #include <fmt/format.h>
 
 #include "harness/drivers/process/service/hook_command.hpp"
-#include "harness/support/failure.hpp"
 #include "harness/systems/dialect/body.hpp"
 #include "harness/systems/services/base64.hpp"
-#include "harness/systems/services/launch.hpp"
 #include "history/assert.hpp"
 
 namespace squall::harness::emulated {
 
-namespace {
-
-constexpr const char* decoder_name = "peers.decoder";
-
-}  // namespace
+using process::Frame;
 
 PeerStreams::PeerStreams(Helper::Context& context, const services::Description& service)
     : session_(context.session) {
-    if (!service.decoder.empty()) {
-        const services::Hook hook{
-            decoder_name, services::words_of(service.decoder, {{"folder", service.folder}})};
-        decoder_ =
-            std::make_shared<Helper>(context, Launch{process::command_of(service, hook, -1)});
+    if (const auto command = process::decoder_command(service)) {
+        decoder_ = std::make_shared<Helper>(context, Launch{*command});
     }
 }
 
-std::vector<Frame> PeerStreams::decode(const StreamPlace& place, std::string_view bytes) {
+std::vector<Frame> PeerStreams::decode(const process::StreamPlace& place, std::string_view bytes) {
     decoder_->finish(decoder_request(place, bytes), services::usual_hook_timeout, true);
     const std::string response = std::exchange(decoder_->output, {});
-    if (session_.failed) {
-        return {};
-    }
-    if (!response.ends_with('\n')) {
-        process::fail_hook(
-            decoder_name,
-            fmt::format("it {} instead of writing and flushing a line; see nodes/clients.log",
-                        decoder_->wait_status
-                            ? "ended with " + os::describe_exit(*decoder_->wait_status)
-                            : "waits"));
-    }
-    try {
-        return decoder_response(response, bytes.size());
-    } catch (const Failure& failure) {
-        process::fail_hook(
-            decoder_name,
-            fmt::format(
-                "it responded {}, but {}", lockstep::quoted_line(response), failure.what()));
-    }
+    return session_.failed
+               ? std::vector<Frame>()
+               : process::frames_from_decoder(response, decoder_->wait_status, bytes.size());
 }
 
 std::vector<PeerStreams::Piece> PeerStreams::split(NodeId from, lockstep::PeerMessage&& message) {
@@ -85,7 +60,7 @@ std::vector<PeerStreams::Piece> PeerStreams::split(NodeId from, lockstep::PeerMe
             fmt::format(R"(,"base64":"{}")", services::to_base64(bytes.substr(begin, end - begin)));
         Piece piece{
             {to,
-             body.empty() ? "data" : type_of_body(body),
+             body.empty() ? "data" : process::type_of_body(body),
              ClientLinks::message(
                  fmt::format("n{}", from), fmt::format("n{}", to), connection, "data", fields),
              connection},

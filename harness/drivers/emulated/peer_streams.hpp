@@ -7,8 +7,8 @@
 #include <string>
 #include <vector>
 
-#include "harness/drivers/emulated/byte_stream.hpp"
 #include "harness/drivers/emulated/helper.hpp"
+#include "harness/drivers/process/service/byte_stream.hpp"
 #include "harness/systems/services/description.hpp"
 
 namespace squall::harness::emulated {
@@ -28,11 +28,12 @@ class PeerStreams {
 
   private:
     struct Stream {
-        StreamPlace place;
-        JsonFramer framer{};
+        process::StreamPlace place;
+        process::JsonFramer framer{};
     };
 
-    [[nodiscard]] std::vector<Frame> decode(const StreamPlace& place, std::string_view bytes);
+    [[nodiscard]] std::vector<process::Frame> decode(const process::StreamPlace& place,
+                                                     std::string_view bytes);
 
     const lockstep::HostSession& session_;
     std::shared_ptr<Helper> decoder_;

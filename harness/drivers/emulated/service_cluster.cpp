@@ -72,9 +72,7 @@ class ServiceCluster final : public LoggingCluster {
             record.void_after_run = !hook.hinders_recovery;
         }
         for (checker::RuleStatus& rule : record.rules) {
-            rule.missing = decoded_any_
-                               ? rule.missing
-                               : "peer messages in JSON, or peers.decoder in the definition";
+            rule.missing = decoded_any_ ? rule.missing : process::undecoded_messages;
         }
         // The helpers stop while the transcript is still open.
         peers_.reset();

@@ -32,12 +32,14 @@ squall_library(
           real_time_driver.cpp
           run_follower.cpp
           run_processes.cpp
+          service/byte_stream.cpp
           service/collection_transport.cpp
           service/hook_command.cpp
           service/http_connection.cpp
           service/http_transport.cpp
           service/lock_session.cpp
           service/lock_transport.cpp
+          service/peer_traffic.cpp
           service/program_transport.cpp
           service/redis_connection.cpp
           service/replica_transport.cpp
@@ -52,6 +54,7 @@ squall_library(
           service/service_status.cpp
           service/service_transfers.cpp
           service/service_wiring.cpp
+          service/tcp_streams.cpp
           service/tls.cpp
           service/user_faults.cpp
           socket/courier.cpp

@@ -23,6 +23,7 @@ squall_library(
           live_line.cpp
           model_process.cpp
           node_log.cpp
+          original_process.cpp
           output_file.cpp
           partial_run.cpp
           process_run.cpp

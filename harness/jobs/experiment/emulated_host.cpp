@@ -159,7 +159,14 @@ void EmulatedHost::start(const std::string& name, std::string_view line) {
     if (const std::string obstacle = obstacle_to_emulation(command.program); !obstacle.empty()) {
         throw Failure(obstacle);
     }
-    auto process = std::make_unique<HostProcess>(command, patience_);
+    // Only clients come in numbers, and only an interpreter is slow to start.
+    OriginalProcess* original = nullptr;
+    if (const std::string_view program = dialect::value_at(line, "body.program");
+        name.starts_with('c') && dialect::value_at(program, "streams") == R"("bytes")" &&
+        std::filesystem::path(command.program).filename().string().starts_with("python")) {
+        original = &originals_.try_emplace(std::string(program), command, patience_).first->second;
+    }
+    auto process = std::make_unique<HostProcess>(command, patience_, original);
     process->share(processor_);
     processes_[name] = std::move(process);
     if (name.starts_with('n')) {

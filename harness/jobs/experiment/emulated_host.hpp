@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "harness/jobs/experiment/host_process.hpp"
+#include "harness/jobs/experiment/original_process.hpp"
 #include "harness/run/plan/plan.hpp"
 
 namespace squall::harness::experiment {
@@ -37,6 +38,7 @@ class EmulatedHost final : public lockstep::Host {
 
     history::Duration patience_;
     std::shared_ptr<os::SharedProcessor> processor_ = std::make_shared<os::SharedProcessor>();
+    std::map<std::string, OriginalProcess> originals_;  ///< By the field `program` of `start`.
     std::map<std::string, std::unique_ptr<HostProcess>, std::less<>> processes_;  ///< By name.
     std::map<std::string, std::vector<os::Command>> lives_;
     std::string input_;

@@ -18,6 +18,7 @@
 #include "harness/drivers/lockstep/effects.hpp"
 #include "harness/drivers/lockstep/hello.hpp"
 #include "harness/jobs/experiment/emulated_host.hpp"
+#include "harness/jobs/experiment/original_process.hpp"
 #include "harness/support/failure.hpp"
 #include "harness/support/os/child.hpp"
 #include "harness/support/os/find_program.hpp"
@@ -60,6 +61,8 @@ class HostProcess::Process {
         child_ = started.get();
     }
 
+    explicit Process(pid_t copy) : child_(std::make_unique<os::Child>(io_, copy, [](int) {})) {}
+
     [[nodiscard]] os::Child& child() { return *child_; }
 
   private:
@@ -93,12 +96,12 @@ HostProcess::HostProcess(std::vector<std::string> command,
     errors_.clear();
 }
 
-HostProcess::HostProcess(os::Command command, history::Duration patience)
+HostProcess::HostProcess(os::Command command, history::Duration patience, OriginalProcess* original)
     : command_{command.program}, patience_(patience) {
-    spawn(std::move(command));
+    spawn(std::move(command), original);
 }
 
-void HostProcess::spawn(os::Command command) {
+void HostProcess::spawn(os::Command command, OriginalProcess* original) {
     if (os::find_program(command_.front(), ".").empty()) {
         throw Failure(fmt::format(
             "{}: there is no such executable program; build it or name another with --bin",
@@ -114,7 +117,10 @@ void HostProcess::spawn(os::Command command) {
         command.input = own_reader_.number();
         command.output = output.number();
         command.errors = errors.number();
-        process_ = std::make_unique<Process>(command);
+        const std::optional<pid_t> copy =
+            original == nullptr ? std::nullopt
+                                : original->copy({command.input, command.output, command.errors});
+        process_ = copy ? std::make_unique<Process>(*copy) : std::make_unique<Process>(command);
     }
     ::fcntl(to_host_.number(), F_SETFL, O_NONBLOCK);
     ::fcntl(from_errors_.number(), F_SETFL, O_NONBLOCK);

@@ -18,14 +18,17 @@
 
 namespace squall::harness::experiment {
 
+class OriginalProcess;
+
 class HostProcess final : public lockstep::Host {
   public:
     /// Starts and greets it. `patience` bounds each step. Throws Failure.
     HostProcess(std::vector<std::string> command,
                 history::Duration patience,
                 std::map<std::string, std::string> environment = {});
-    /// Starts a program whose emulator is the host. It needs no greeting.
-    HostProcess(os::Command command, history::Duration patience);
+    /// Starts a program whose emulator is the host. It needs no greeting. It is a copy of
+    /// `original` if that can make one; `original` may be null, and must outlive it.
+    HostProcess(os::Command command, history::Duration patience, OriginalProcess* original);
     /// Lets the host exit by itself for a moment, so that profilers can write their files.
     ~HostProcess() override;
 
@@ -56,7 +59,7 @@ class HostProcess final : public lockstep::Host {
   private:
     class Process;
 
-    void spawn(os::Command command);
+    void spawn(os::Command command, OriginalProcess* original = nullptr);
     void write_input();
     /// Waits until a pipe is ready or a slice of the patience has passed.
     void pump();

@@ -173,8 +173,8 @@ int open_exit_watch(pid_t child) {
 
 class Child::Impl : public std::enable_shared_from_this<Impl> {
   public:
-    Impl(asio::io_context& io, const Command& command, OnExit on_exit)
-        : pid_(spawn(command)), on_exit_(std::move(on_exit)), watch_(io) {
+    Impl(asio::io_context& io, pid_t id, OnExit on_exit)
+        : pid_(id), on_exit_(std::move(on_exit)), watch_(io) {
         // The child is not reaped yet, so its pid cannot be anybody else's.
         const int descriptor = open_exit_watch(pid_);
         if (descriptor < 0) {
@@ -272,7 +272,10 @@ class Child::Impl : public std::enable_shared_from_this<Impl> {
 };
 
 Child::Child(asio::io_context& io, const Command& command, OnExit on_exit)
-    : impl_(std::make_shared<Impl>(io, command, std::move(on_exit))) {
+    : Child(io, spawn(command), std::move(on_exit)) {}
+
+Child::Child(asio::io_context& io, pid_t id, OnExit on_exit)
+    : impl_(std::make_shared<Impl>(io, id, std::move(on_exit))) {
     impl_->watch();
 }
 

@@ -50,6 +50,9 @@ class Child {
     /// is tied to the thread. Throws Failure when the program cannot be executed.
     Child(boost::asio::io_context& io, const Command& command, OnExit on_exit);
 
+    /// Takes over a child that is not reaped yet, and that leads its own process group.
+    Child(boost::asio::io_context& io, pid_t id, OnExit on_exit);
+
     /// Kills the process if it still runs, and reaps it. `on_exit` is not called any more.
     ~Child();
     Child(const Child&) = delete;

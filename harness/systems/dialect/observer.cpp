@@ -173,8 +173,9 @@ Setup setup_for(const Plan& plan) {
     return setup;
 }
 
-Observer::Observer(const Plan& plan, Setup setup) {
-    const Mapping mapping = read_mapping(plan.message_mapping, "message_mapping");
+Observer::Observer(const Plan& plan, Setup setup, bool timed) {
+    Mapping mapping = read_mapping(plan.message_mapping, "message_mapping");
+    mapping.election_max = timed ? mapping.election_max : 0;
     parts_ = std::make_unique<Parts>(plan, mapping, std::move(setup));
 }
 

@@ -31,8 +31,9 @@ struct Standing {
 class Observer {
   public:
     /// Decodes by standard fields, by Plan::message_mapping, or else by a guess. The mapping's
-    /// features add to those of `setup`. Throws UsageError if it is malformed.
-    Observer(const Plan& plan, checker::rules::Setup setup);
+    /// features add to those of `setup`. Throws UsageError if it is malformed. Without `timed`,
+    /// the times of sending are unknown, and so the mapping's timeouts are ignored.
+    Observer(const Plan& plan, checker::rules::Setup setup, bool timed = true);
     Observer(const Observer&) = delete;
     Observer& operator=(const Observer&) = delete;
     ~Observer();

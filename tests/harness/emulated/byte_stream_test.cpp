@@ -1,10 +1,10 @@
-#include "harness/drivers/emulated/byte_stream.hpp"
+#include "harness/drivers/process/service/byte_stream.hpp"
 
 #include <gtest/gtest.h>
 
 #include "harness/support/failure.hpp"
 
-namespace squall::harness::emulated {
+namespace squall::harness::process {
 namespace {
 
 TEST(JsonFramer, FindsTheSameObjectsWhereverTheBytesAreCut) {
@@ -57,4 +57,4 @@ TEST(DecoderResponse, HasAscendingEndsWithinTheRequest) {
 }
 
 }  // namespace
-}  // namespace squall::harness::emulated
+}  // namespace squall::harness::process

@@ -91,8 +91,9 @@ class PacketSwitch::Port {
 PacketSwitch::PacketSwitch(asio::io_context& io,
                            const NodeNetwork& network,
                            history::NodeId nodes,
-                           std::uint64_t seed)
-    : network_(network) {
+                           std::uint64_t seed,
+                           FrameTap tap)
+    : network_(network), tap_(std::move(tap)) {
     for (history::NodeId from = 1; from <= nodes; ++from) {
         for (history::NodeId to = 1; to <= nodes; ++to) {
             if (from != to) {
@@ -145,6 +146,9 @@ void PacketSwitch::receive(history::NodeId from, std::string_view frame) {
 void PacketSwitch::forward(Lane& lane) {
     lane.queue.advance(Clock::now());
     for (const std::string& frame : lane.queue.take_messages()) {
+        if (tap_) {
+            tap_(lane.state.link, frame);
+        }
         write(lane.state.link.to, frame);
     }
     if (const auto due = lane.queue.next_due()) {

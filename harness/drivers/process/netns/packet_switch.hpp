@@ -6,6 +6,7 @@
 #pragma once
 
 #include <cstdint>
+#include <functional>
 #include <map>
 #include <memory>
 #include <vector>
@@ -15,13 +16,17 @@
 
 namespace squall::harness::process {
 
+/// Sees each frame between two nodes just before its receiver does.
+using FrameTap = std::function<void(nemesis::Link link, std::string_view frame)>;
+
 class PacketSwitch final : public Links {
   public:
     /// References must outlive it. Throws Failure.
     PacketSwitch(boost::asio::io_context& io,
                  const NodeNetwork& network,
                  history::NodeId nodes,
-                 std::uint64_t seed);
+                 std::uint64_t seed,
+                 FrameTap tap = {});
     ~PacketSwitch() override;
 
     void set_rule(nemesis::Link link, const nemesis::LinkRule& rule) override;
@@ -35,6 +40,7 @@ class PacketSwitch final : public Links {
     void write(history::NodeId to, std::string_view frame) const;
 
     const NodeNetwork& network_;
+    FrameTap tap_;
     std::map<nemesis::Link, std::unique_ptr<Lane>> lanes_;
     std::vector<std::unique_ptr<Port>> ports_;
 };

@@ -7,6 +7,7 @@
 
 #include "harness/support/failure.hpp"
 #include "harness/support/os/find_program.hpp"
+#include "harness/systems/services/launch.hpp"
 #include "history/visible_text.hpp"
 
 namespace squall::harness::process {
@@ -47,6 +48,38 @@ std::string broken_hook_words(const std::string& name, const std::string& proble
 
 void fail_hook(const std::string& name, const std::string& problem) {
     throw Failure(broken_hook_words(name, problem));
+}
+
+constexpr const char* decoder_name = "peers.decoder";
+
+std::optional<os::Command> decoder_command(const services::Description& service) {
+    if (service.decoder.empty()) {
+        return std::nullopt;
+    }
+    return command_of(
+        service,
+        {decoder_name, services::words_of(service.decoder, {{"folder", service.folder}})},
+        -1);
+}
+
+std::vector<Frame> frames_from_decoder(std::string_view output,
+                                       std::optional<int> wait_status,
+                                       std::size_t size) {
+    constexpr std::size_t shown_bytes = 200;
+    if (!output.ends_with('\n')) {
+        fail_hook(
+            decoder_name,
+            fmt::format("it {} instead of writing and flushing a line; see nodes/clients.log",
+                        wait_status ? "ended with " + os::describe_exit(*wait_status) : "waits"));
+    }
+    try {
+        return decoder_response(output, size);
+    } catch (const Failure& failure) {
+        output.remove_suffix(1);
+        fail_hook(decoder_name,
+                  fmt::format(
+                      "it responded {:?}, but {}", output.substr(0, shown_bytes), failure.what()));
+    }
 }
 
 }  // namespace squall::harness::process

@@ -3,6 +3,7 @@
 
 #include <string>
 
+#include "harness/drivers/process/service/byte_stream.hpp"
 #include "harness/support/os/captured_child.hpp"
 #include "harness/systems/services/description.hpp"
 
@@ -21,5 +22,14 @@ namespace squall::harness::process {
 
 /// Throws Failure, which makes the run void.
 [[noreturn]] void fail_hook(const std::string& name, const std::string& problem);
+
+/// Returns the command of `peers.decoder`, if there is one. Throws Failure if it does not exist.
+[[nodiscard]] std::optional<os::Command> decoder_command(const services::Description& service);
+
+/// Reads all that a decoder has written for `size` bytes. `wait_status` is set if it has ended.
+/// Calls `fail_hook` if the decoder is broken.
+[[nodiscard]] std::vector<Frame> frames_from_decoder(std::string_view output,
+                                                     std::optional<int> wait_status,
+                                                     std::size_t size);
 
 }  // namespace squall::harness::process

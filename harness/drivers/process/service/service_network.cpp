@@ -35,8 +35,9 @@ class PrivateNetwork final : public ServiceNetwork {
 
     [[nodiscard]] int client_socket() const override { return network_.client_socket(); }
 
-    [[nodiscard]] std::unique_ptr<Links> make_links(boost::asio::io_context& thread) override {
-        return std::make_unique<PacketSwitch>(thread, network_, nodes_, seed_);
+    [[nodiscard]] std::unique_ptr<Links> make_links(boost::asio::io_context& thread,
+                                                    FrameTap tap) override {
+        return std::make_unique<PacketSwitch>(thread, network_, nodes_, seed_, std::move(tap));
     }
 
   private:
@@ -75,7 +76,8 @@ class LoopbackNetwork final : public ServiceNetwork {
         return socket;
     }
 
-    [[nodiscard]] std::unique_ptr<Links> make_links(boost::asio::io_context& /*thread*/) override {
+    [[nodiscard]] std::unique_ptr<Links> make_links(boost::asio::io_context& /*thread*/,
+                                                    FrameTap /*tap*/) override {
         return std::make_unique<FreeLinks>();
     }
 

@@ -7,6 +7,7 @@
 
 #include "harness/drivers/process/link/addresses.hpp"
 #include "harness/drivers/process/link/links.hpp"
+#include "harness/drivers/process/netns/packet_switch.hpp"
 #include "harness/run/plan/plan.hpp"
 
 namespace squall::harness::process {
@@ -40,7 +41,8 @@ class ServiceNetwork {
     [[nodiscard]] virtual int client_socket() const = 0;
 
     /// What carries the nodes' messages to one another. It belongs to the thread of the io_context.
-    [[nodiscard]] virtual std::unique_ptr<Links> make_links(boost::asio::io_context& thread) = 0;
+    [[nodiscard]] virtual std::unique_ptr<Links> make_links(boost::asio::io_context& thread,
+                                                            FrameTap tap) = 0;
 
     /// Makes all later connections of clients use TLS.
     void use_tls(std::shared_ptr<TlsContext> context) { tls_ = std::move(context); }

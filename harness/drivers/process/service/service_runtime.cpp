@@ -73,7 +73,7 @@ class RealRuntime final : public ServiceRuntime {
 
     [[nodiscard]] std::unique_ptr<LineProgram> start(const os::Command& command,
                                                      LineProgram::Events events) override {
-        return std::make_unique<RealLineProgram>(io_, placed(command), std::move(events));
+        return start_line_program(io_, placed(command), std::move(events));
     }
 
   private:
@@ -87,6 +87,12 @@ class RealRuntime final : public ServiceRuntime {
 };
 
 }  // namespace
+
+std::unique_ptr<LineProgram> start_line_program(boost::asio::io_context& io,
+                                                const os::Command& command,
+                                                LineProgram::Events events) {
+    return std::make_unique<RealLineProgram>(io, command, std::move(events));
+}
 
 std::unique_ptr<ServiceRuntime> make_real_runtime(boost::asio::io_context& io,
                                                   const ServiceNetwork& network) {

@@ -71,6 +71,11 @@ class ServiceTimer {
     std::shared_ptr<std::function<void()>> callback_;
 };
 
+/// Starts a real program. Throws Failure if it cannot be executed.
+[[nodiscard]] std::unique_ptr<LineProgram> start_line_program(boost::asio::io_context& io,
+                                                              const os::Command& command,
+                                                              LineProgram::Events events);
+
 class ServiceNetwork;
 
 /// Both arguments must outlive it.

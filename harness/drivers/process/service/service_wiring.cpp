@@ -10,6 +10,7 @@
 
 #include "harness/drivers/process/link/link_thread.hpp"
 #include "harness/drivers/process/service/hook_command.hpp"
+#include "harness/drivers/process/service/peer_traffic.hpp"
 #include "harness/drivers/process/service/service_control.hpp"
 #include "harness/drivers/process/service/service_network.hpp"
 #include "harness/drivers/process/service/tls.hpp"
@@ -69,8 +70,12 @@ class ServiceWiring final : public Wiring {
         : plan_(plan),
           news_(std::move(news)),
           network_(make_service_network(plan)),
+          traffic_(plan, services::definition_of(plan).value()),
           links_(io,
-                 [this](boost::asio::io_context& thread) { return network_->make_links(thread); }),
+                 [this](boost::asio::io_context& thread) {
+                     return network_->make_links(
+                         thread, std::bind_front(&PeerTraffic::frame_arrives, &traffic_));
+                 }),
           runtime_(make_real_runtime(io, *network_)),
           control_(*runtime_, plan, places_of(plan, *network_, directories), news_, false) {
         if (const auto& tls = service_.tls) {
@@ -79,8 +84,9 @@ class ServiceWiring final : public Wiring {
     }
 
     [[nodiscard]] os::Command command(NodeId node, const std::string& directory) override {
-        control_.log_clients_to(
-            (std::filesystem::path(directory).parent_path() / "clients.log").string());
+        const std::string log = std::filesystem::path(directory).parent_path() / "clients.log";
+        control_.log_clients_to(log);
+        traffic_.log_decoder_to(log);
         services::Launch launch = services::launch_of(service_, node, places_);
         logs_.watch(node, directory);
         if (!logs_.keep_traces()) {
@@ -96,7 +102,9 @@ class ServiceWiring final : public Wiring {
     void prepare(NodeId node) override {
         const services::Names names = control_.names_to_prepare(node);
         write_config_files(service_, places_.at(node).config_directory, names);
-        prepared_names_[node] = names;
+        if (!prepared_names_.insert_or_assign(node, names).second) {
+            note_lost_state(node);
+        }
         if (const auto& hook = service_.prepare) {
             const std::string problem = run_now(*hook, names, news_.stop_requests);
             if (!problem.empty()) {
@@ -128,6 +136,13 @@ class ServiceWiring final : public Wiring {
     }
 
     void spawning(NodeId node, os::Command& command) override {
+        // It may keep its state in memory only.
+        if (std::error_code unreadable;
+            !spawned_.insert(node).second &&
+            std::filesystem::is_empty(places_.at(node).data_directory, unreadable)) {
+            note_lost_state(node);
+        }
+        traffic_.node_starts(node);
         std::ranges::copy(control_.start_arguments(node), std::back_inserter(command.arguments));
     }
 
@@ -169,12 +184,27 @@ class ServiceWiring final : public Wiring {
     [[nodiscard]] bool may_end(NodeId node) const override { return control_.is_away(node); }
 
     void begin_fault(FaultId id, const nemesis::Fault& fault) override {
+        traffic_.note([fault](StdioObserver& observer) { observer.fault_began(fault); });
         control_.begin_fault(id, fault);
     }
 
     void heal_fault(FaultId id) override { control_.heal_fault(id); }
 
-    void begin(Time /*origin*/) override { control_.begin_run(); }
+    void on_clock(NodeId node, bool faulty) override {
+        traffic_.note(
+            [node, faulty](StdioObserver& observer) { observer.clock_set(node, faulty); });
+    }
+
+    void begin(Time origin) override {
+        origin_ = origin;
+        control_.begin_run();
+    }
+
+    void conclude(RunRecord& record) override { traffic_.conclude(origin_, record); }
+
+    [[nodiscard]] std::vector<NodeMessage> messages(Time /*origin*/) const override {
+        return traffic_.messages();
+    }
 
     [[nodiscard]] std::vector<checker::Check> checks() const override { return control_.checks(); }
 
@@ -218,6 +248,10 @@ class ServiceWiring final : public Wiring {
     }
 
   private:
+    void note_lost_state(NodeId node) {
+        traffic_.note([node](StdioObserver& observer) { observer.rules().lost_state(node); });
+    }
+
     /// Runs a command to its end. Returns the problem, or nothing. Throws Failure.
     [[nodiscard]] std::string run_now(const services::Hook& hook,
                                       const services::Names& names,
@@ -234,6 +268,7 @@ class ServiceWiring final : public Wiring {
     const Plan& plan_;
     News news_;
     std::unique_ptr<ServiceNetwork> network_;
+    PeerTraffic traffic_;
     LinkThread links_;
     std::unique_ptr<ServiceRuntime> runtime_;
     ServiceControl control_;
@@ -241,8 +276,10 @@ class ServiceWiring final : public Wiring {
     const std::map<NodeId, services::NodePlace>& places_ = control_.hooks().places();
     ServiceHooks& hooks_ = control_.hooks();
     ServiceLogs& logs_ = control_.logs();
+    Time origin_ = Time::max();  ///< Until the run begins, all messages have its time 0.
     std::map<NodeId, std::shared_ptr<ServiceHooks::Call>> stops_;
     std::map<NodeId, services::Names> prepared_names_;
+    std::set<NodeId> spawned_;
     std::set<std::string> varying_files_;  ///< A changed setting has altered their text.
 };
 

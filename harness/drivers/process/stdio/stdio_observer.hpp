@@ -17,7 +17,8 @@ namespace squall::harness::process {
 
 class StdioObserver : public dialect::Observer {
   public:
-    explicit StdioObserver(const Plan& plan);
+    /// `timed` is as for the Observer.
+    explicit StdioObserver(const Plan& plan, bool timed = true);
 
     /// `origin` is the run's time 0 on the monotonic clock. Earlier messages get that time.
     void begin(Time origin);

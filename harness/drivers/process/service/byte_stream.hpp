@@ -10,7 +10,7 @@
 
 #include "history/event.hpp"
 
-namespace squall::harness::emulated {
+namespace squall::harness::process {
 
 struct Frame {
     std::size_t end = 0;  ///< Behind its last byte, within the bytes that completed it.
@@ -49,7 +49,11 @@ struct StreamPlace {
 /// Reads its response to a request of `size` bytes. Throws Failure with the problem.
 [[nodiscard]] std::vector<Frame> decoder_response(std::string_view line, std::size_t size);
 
+/// What the rules miss if no message was found.
+inline constexpr const char* undecoded_messages =
+    "peer messages in JSON, or peers.decoder in the definition";
+
 /// Returns the name of a message for reports and faults: its `type`, `method` or standard `kind`.
 [[nodiscard]] std::string type_of_body(std::string_view body);
 
-}  // namespace squall::harness::emulated
+}  // namespace squall::harness::process

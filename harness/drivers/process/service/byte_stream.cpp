@@ -1,4 +1,4 @@
-#include "harness/drivers/emulated/byte_stream.hpp"
+#include "harness/drivers/process/service/byte_stream.hpp"
 
 #include <utility>
 
@@ -10,21 +10,21 @@
 #include "harness/systems/services/base64.hpp"
 #include "history/text_input.hpp"
 
-namespace squall::harness::emulated {
+namespace squall::harness::process {
 
 using dialect::value_at;
 
 namespace {
 
-constexpr std::size_t frame_bytes_max = std::size_t{64} << 20U;
-constexpr std::size_t frame_depth_max = 100;
+constexpr std::size_t object_bytes_max = std::size_t{64} << 20U;
+constexpr std::size_t object_depth_max = 100;
 
 }  // namespace
 
 bool JsonFramer::take(char letter) {
     const bool space = letter == ' ' || letter == '\n' || letter == '\r' || letter == '\t';
-    opaque_ = (depth_ == 0 && !space && letter != '{') || depth_ > frame_depth_max ||
-              partial_.size() > frame_bytes_max;
+    opaque_ = (depth_ == 0 && !space && letter != '{') || depth_ > object_depth_max ||
+              partial_.size() > object_bytes_max;
     if (in_string_) {
         in_string_ = escaped_ || letter != '"';
         escaped_ = !escaped_ && letter == '\\';
@@ -71,7 +71,7 @@ std::string decoder_request(const StreamPlace& place, std::string_view bytes) {
 }
 
 std::vector<Frame> decoder_response(std::string_view line, std::size_t size) {
-    if (history::nests_deeper(line, frame_depth_max) || !nlohmann::json::accept(line) ||
+    if (history::nests_deeper(line, object_depth_max) || !nlohmann::json::accept(line) ||
         !value_at(line, "messages").starts_with('[')) {
         throw Failure(R"(it must be a JSON object with the list "messages")");
     }
@@ -101,4 +101,4 @@ std::string type_of_body(std::string_view body) {
     return "message";
 }
 
-}  // namespace squall::harness::emulated
+}  // namespace squall::harness::process
