@@ -12,6 +12,25 @@
 
 namespace squall::harness::emulated {
 
+namespace {
+
+/// A node's clock has its own origin and rate. So the last event of each write gets the time of
+/// that write, and the events that were buffered before it keep their distance from it.
+void use_run_times(std::span<const Time> line_times, std::vector<checker::TraceRecord>& records) {
+    Time written = Time::max();
+    std::int64_t offset = 0;
+    auto line = line_times.rbegin();
+    for (checker::TraceRecord& record : std::views::reverse(records)) {
+        const Time time = line == line_times.rend() ? written : *line++;
+        if (std::exchange(written, time) != time) {
+            offset = written.count() - record.raw_time_ns;
+        }
+        record.raw_time_ns = std::max<std::int64_t>(record.raw_time_ns + offset, 0);
+    }
+}
+
+}  // namespace
+
 void LoggingCluster::scan_logs_with(process::ServiceLogs& logs) {
     SQUALL_ASSERT(session_.unbatched && logs_ == nullptr);
     logs_ = &logs;
@@ -38,7 +57,11 @@ void LoggingCluster::hear(NodeId id, const lockstep::ProgramOutput& output) {
     if (output.is_log) {
         logs_->hear(id, output.bytes);
     } else if (!output.trace_file.empty()) {
-        trace_files_[id][output.trace_file] += output.bytes;
+        TraceFile& file = trace_files_[id][output.trace_file];
+        file.text += output.bytes;
+        file.line_times.insert(file.line_times.end(),
+                               static_cast<std::size_t>(std::ranges::count(output.bytes, '\n')),
+                               now_);
     }
 }
 
@@ -68,8 +91,8 @@ void LoggingCluster::check_trace_files(RunRecord& record) {
     std::vector<checker::TraceRecord> all;
     for (auto& [id, texts] : trace_files_) {
         const auto first = std::ssize(all);
-        for (auto& [name, text] : texts) {
-            std::istringstream in(std::move(text));
+        for (auto& [name, file] : texts) {
+            std::istringstream in(std::move(file.text));
             const std::string place = fmt::format("nodes/{}/trace/{}", id, name);
             checker::LoadedTrace loaded = checker::load_trace(in, place);
             if (loaded.error) {
@@ -78,6 +101,7 @@ void LoggingCluster::check_trace_files(RunRecord& record) {
                                                .verdict = checker::Verdict::unknown,
                                                .reason = *loaded.error});
             }
+            use_run_times(file.line_times, loaded.records);
             std::ranges::move(loaded.records, std::back_inserter(all));
         }
         std::ranges::stable_sort(

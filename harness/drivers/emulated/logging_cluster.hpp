@@ -4,6 +4,7 @@
 
 #include <map>
 #include <string>
+#include <vector>
 
 #include "harness/drivers/emulated/launch.hpp"
 #include "harness/drivers/lockstep/hosted_cluster.hpp"
@@ -28,8 +29,13 @@ class LoggingCluster : public lockstep::HostedCluster {
     void hear(NodeId id, const lockstep::ProgramOutput& output) final;
     void check_trace_files(RunRecord& record);
 
+    struct TraceFile {
+        std::string text;
+        std::vector<Time> line_times;  ///< When each line was written.
+    };
+
     process::ServiceLogs* logs_ = nullptr;
-    std::map<NodeId, std::map<std::string, std::string>> trace_files_;  ///< By name.
+    std::map<NodeId, std::map<std::string, TraceFile>> trace_files_;  ///< By name.
 };
 
 }  // namespace squall::harness::emulated
