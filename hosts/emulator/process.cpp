@@ -153,6 +153,7 @@ void add_process_calls() {
                       SYS_mlockall,
                       SYS_munlockall,
                       SYS_membarrier});
+    on(SYS_sched_getparam, [](int /*thread*/, int* priority) -> long { return *priority = 0; });
     always_return<20>({SYS_getpriority});
     // Kernels may lack these, so programs that try them continue without.
     always_return<-ENOSYS>(

@@ -37,6 +37,7 @@ constexpr auto known_options = std::to_array<Option>({
     {SOL_SOCKET, SO_RCVBUF, buffer_bytes},
     {SOL_SOCKET, SO_SNDBUF, buffer_bytes},
     {SOL_SOCKET, SO_PRIORITY, 0},
+    {SOL_SOCKET, SO_RCVLOWAT, 1},
     {SOL_SOCKET, SO_TYPE, SOCK_STREAM},
     {SOL_SOCKET, SO_PROTOCOL, 0},
     {IPPROTO_IP, IP_TOS, 0},
@@ -183,6 +184,14 @@ long set_option(int descriptor, int level, int name, const char* value, socklen_
         return 0;
     }
     return with_socket(descriptor, [&](Socket& socket) {
+        // Older kernels lack it, so gRPC continues without.
+        if (level == IPPROTO_TCP && name == TCP_INQ) {
+            return long{-ENOPROTOOPT};
+        }
+        if (level == SOL_SOCKET && name == SO_RCVLOWAT && size >= sizeof(int) &&
+            *word_cast<const int*>(value) > 1) {
+            unsupported("with SO_RCVLOWAT above 1");
+        }
         require_option(level, name);
         socket.options[{level, name}].assign(value, size);
         return 0L;
