@@ -4,9 +4,11 @@
 #include <utility>
 
 #include "harness/search/shrink/fault_joins.hpp"
+#include "harness/search/shrink/last_burst.hpp"
 #include "harness/search/shrink/pairs.hpp"
 #include "harness/search/shrink/plan_edits.hpp"
 #include "harness/search/shrink/redrawn.hpp"
+#include "harness/search/shrink/sketches.hpp"
 
 namespace squall::harness::shrink {
 namespace {
@@ -40,6 +42,18 @@ std::unique_ptr<Pass> start(const ObservedRun& run) {
     Plan only_operations = all;
     only_operations.faults = run.plan.faults;
     std::vector<Trial> starts;
+    // A whole program is too slow for hundreds of long runs, so it first gets the small plans that
+    // are tried on real processes.
+    if (run.plan.has(Ability::emulation) && run.faults.size() > sketch_faults_max) {
+        std::vector<Plan> small = sketches(run);
+        std::ranges::move(last_moments(run), std::back_inserter(small));
+        if (auto burst = last_burst(run)) {
+            small.push_back(std::move(*burst));
+        }
+        for (const Plan& plan : small) {
+            starts.emplace_back([plan](const Plan&) { return plan; });
+        }
+    }
     if (run.violation && *run.violation < run.plan.time_limit) {
         const Time limit = *run.violation + after_violation;
         starts.emplace_back([=](const Plan&) { return cut_at(all, limit); });
