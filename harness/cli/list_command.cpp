@@ -48,13 +48,17 @@ std::vector<systems::Addition> listed_additions(const systems::System& system) {
 }
 
 /// Lists for each tier the systems that can meet the needs, with the numbers of their additions.
-std::string support_tags(Abilities needs, ListedNames only_workloads) {
+/// Checks `only_read` messages, which Squall can also take from the packets of a private network.
+std::string support_tags(Abilities needs, ListedNames only_workloads, bool only_read = false) {
     std::string tags;
     for (const Tier tier : {Tier::simulation, Tier::processes}) {
         const bool real = tier == Tier::processes;
         std::vector<std::string> names;
         for (const systems::System* system : systems::systems()) {
             Abilities abilities = systems::abilities_on(*system, tier);
+            if (only_read && abilities.has(Ability::namespaces)) {
+                abilities.set(Ability::messages, true);
+            }
             std::string name(system->name());
             for (int number = 1; const systems::Addition& addition : listed_additions(*system)) {
                 name += needs.has(addition.ability) ? fmt::format("+{}", number) : "";
@@ -137,7 +141,7 @@ int run() {
         print_entry(check.name,
                     std::string(check.meaning) +
                         list_tag("severity", check.severity ? name_of(*check.severity) : "") +
-                        support_tags(check.needs, only) +
+                        support_tags(check.needs, only, true) +
                         list_tag("workloads", fmt::to_string(fmt::join(only, ", "))) +
                         list_tag("traces", fmt::to_string(fmt::join(types, ", "))) +
                         list_tag("with", check.condition));

@@ -36,7 +36,8 @@ bool is_common(long number, const Arguments& arguments) {
         case SYS_mmap:
             return (arguments[3] & (MAP_SHARED | MAP_ANONYMOUS)) != (MAP_SHARED | MAP_ANONYMOUS);
         case SYS_clock_gettime:
-            return !loaded_module || static_cast<clockid_t>(arguments[0]) == CLOCK_MONOTONIC;
+        case SYS_time:
+            return !loaded_module;
         case SYS_futex:
             return (arguments[1] & FUTEX_CMD_MASK) == FUTEX_WAKE;
         case SYS_access:
@@ -60,7 +61,6 @@ bool is_common(long number, const Arguments& arguments) {
         case SYS_readlink:
         case SYS_rt_sigaction:
         case SYS_sysinfo:
-        case SYS_time:
             return true;
         default:
             return false;

@@ -3,7 +3,7 @@
 // that neither see nor affect the simulated world. At the first other call it stops, and forks a
 // copy for each request of Squall. Only the copy reads a `start`, and continues with that call.
 //
-// Invariant: no code of the user has seen entropy or a precise wall clock before the fork, so
+// Invariant: no code of the user has seen entropy or a clock before the fork, so
 // copies never share a generator or an id that fresh processes would not share.
 #pragma once
 

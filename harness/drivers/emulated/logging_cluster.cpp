@@ -17,15 +17,20 @@ namespace {
 /// A node's clock has its own origin and rate. So the last event of each write gets the time of
 /// that write, and the events that were buffered before it keep their distance from it.
 void use_run_times(std::span<const Time> line_times, std::vector<checker::TraceRecord>& records) {
-    Time written = Time::max();
-    std::int64_t offset = 0;
-    auto line = line_times.rbegin();
-    for (checker::TraceRecord& record : std::views::reverse(records)) {
-        const Time time = line == line_times.rend() ? written : *line++;
-        if (std::exchange(written, time) != time) {
-            offset = written.count() - record.raw_time_ns;
+    // The records are the last lines, after the header.
+    for (std::span rest(records); !rest.empty() && !line_times.empty();) {
+        const Time written = line_times.back();
+        const auto before = static_cast<std::size_t>(std::ranges::lower_bound(line_times, written) -
+                                                     line_times.begin());
+        const std::size_t count =
+            before == 0 ? rest.size() : std::min(rest.size(), line_times.size() - before);
+        const std::int64_t offset = written.count() - rest.back().raw_time_ns;
+        const std::int64_t previous = before == 0 ? 0 : line_times[before - 1].count();
+        for (checker::TraceRecord& record : rest.last(count)) {
+            record.raw_time_ns = std::clamp(record.raw_time_ns + offset, previous, written.count());
         }
-        record.raw_time_ns = std::max<std::int64_t>(record.raw_time_ns + offset, 0);
+        rest = rest.first(rest.size() - count);
+        line_times = line_times.first(before);
     }
 }
 

@@ -49,6 +49,7 @@ std::vector<PeerStreams::Piece> PeerStreams::split(NodeId from, lockstep::PeerMe
             .value_or("");
     std::vector<Frame> frames =
         decoder_ ? decode(found->second.place, bytes) : found->second.framer.feed(bytes);
+    saw_opaque_ = saw_opaque_ || found->second.framer.opaque();
     if (frames.empty() || frames.back().end < bytes.size()) {
         frames.push_back({bytes.size(), {}});
     }

@@ -26,6 +26,9 @@ class PeerStreams {
     /// Throws Failure if the decoder is broken.
     [[nodiscard]] std::vector<Piece> split(NodeId from, lockstep::PeerMessage&& message);
 
+    /// Whether any stream without a decoder has carried something else than JSON.
+    [[nodiscard]] bool saw_opaque() const { return saw_opaque_; }
+
   private:
     struct Stream {
         process::StreamPlace place;
@@ -39,6 +42,7 @@ class PeerStreams {
     std::shared_ptr<Helper> decoder_;
     std::map<std::pair<std::string, NodeId>, Stream> streams_;  ///< By connection and sender.
     std::uint64_t numbered_ = 0;
+    bool saw_opaque_ = false;
 };
 
 }  // namespace squall::harness::emulated

@@ -231,6 +231,9 @@ class ServiceCluster final : public LoggingCluster {
             decoded_any_ = decoded_any_ || !piece.meaning.empty();
             transmit(sender, std::move(piece.message), piece.meaning);
         }
+        if (peers_->saw_opaque() && !std::exchange(suspended_, true)) {
+            observer_.rules().suspend(process::undecoded_connections);
+        }
     }
 
     [[nodiscard]] static bool needs_hooks(const nemesis::Action& action) {
@@ -296,6 +299,7 @@ class ServiceCluster final : public LoggingCluster {
     std::map<NodeId, services::Names> prepared_names_;
     std::map<NodeId, Observed> latest_;
     bool decoded_any_ = false;
+    bool suspended_ = false;
     bool started_ = false;
     bool crashed_ = false;
 };

@@ -8,6 +8,7 @@
 #include "harness/drivers/lockstep/hello.hpp"
 #include "harness/drivers/lockstep/hosted_cluster.hpp"
 #include "harness/run/early_end.hpp"
+#include "harness/systems/services/description.hpp"
 
 namespace squall::harness::lockstep {
 
@@ -31,6 +32,8 @@ checker::rules::Setup HostedCluster::rule_setup() const {
     checker::rules::Setup setup = dialect::setup_for(plan_);
     if (traces.contains("configuration")) {
         setup.members = checker::rules::Members::traced;
+    } else if (session_.offer.emulated && services::may_grow(plan_)) {
+        setup.members = checker::rules::Members::unknown;
     } else if (std::ranges::count(session_.offer.faults, "member") == 0) {
         setup.members = checker::rules::Members::fixed;
     }

@@ -8,6 +8,7 @@
 #include <boost/asio/io_context.hpp>
 #include <fmt/format.h>
 
+#include "harness/drivers/lockstep/host.hpp"
 #include "harness/support/failure.hpp"
 
 namespace squall::harness::experiment {
@@ -38,16 +39,16 @@ std::optional<pid_t> OriginalProcess::copy(const std::array<int, 3>& streams) {
     std::memcpy(control.data(), &header, sizeof(header));
     std::memcpy(&control[CMSG_LEN(0)], streams.data(), sizeof(streams));
     const msghdr message{nullptr, 0, &data, 1, control.data(), control.size(), 0};
-    if (!child_ || ::sendmsg(requests_.number(), &message, MSG_NOSIGNAL) != 1) {
+    if (::sendmsg(requests_.number(), &message, MSG_NOSIGNAL) != 1) {
         return std::nullopt;
     }
     pid_t id = 0;
-    if (TEMP_FAILURE_RETRY(::recv(requests_.number(), &id, sizeof(id), 0)) != sizeof(id)) {
-        // It must not take the streams later.
-        child_.reset();
-        return std::nullopt;
+    const ssize_t size = TEMP_FAILURE_RETRY(::recv(requests_.number(), &id, sizeof(id), 0));
+    if (size < 0 && errno == EAGAIN) {
+        throw lockstep::HostFailure{.problem = "did not finish its imports in time",
+                                    .remedy = "raise system.ready_within"};
     }
-    return id;
+    return size == sizeof(id) ? std::optional(id) : std::nullopt;
 }
 
 }  // namespace squall::harness::experiment

@@ -21,7 +21,7 @@ class OriginalProcess {
     OriginalProcess& operator=(const OriginalProcess&) = delete;
 
     /// Returns a new child with these standard streams, which the caller must reap. Returns nothing
-    /// if the original has failed; a fresh process then shows why.
+    /// if the original has ended; a fresh process then shows why. Throws HostFailure.
     [[nodiscard]] std::optional<pid_t> copy(const std::array<int, 3>& streams);
 
   private:

@@ -4,7 +4,6 @@
 #include <utility>
 
 #include "harness/search/shrink/fault_joins.hpp"
-#include "harness/search/shrink/last_burst.hpp"
 #include "harness/search/shrink/pairs.hpp"
 #include "harness/search/shrink/plan_edits.hpp"
 #include "harness/search/shrink/redrawn.hpp"
@@ -47,9 +46,6 @@ std::unique_ptr<Pass> start(const ObservedRun& run) {
     if (run.plan.has(Ability::emulation) && run.faults.size() > sketch_faults_max) {
         std::vector<Plan> small = sketches(run);
         std::ranges::move(last_moments(run), std::back_inserter(small));
-        if (auto burst = last_burst(run)) {
-            small.push_back(std::move(*burst));
-        }
         for (const Plan& plan : small) {
             starts.emplace_back([plan](const Plan&) { return plan; });
         }

@@ -40,7 +40,8 @@ struct Observer::Parts {
         : setup(std::move(declared)),
           recognizer(mapping, has_no_log(setup, mapping)),
           rules(setup.features.read_index || mapping.features.read_index),
-          planned_members(setup_for(plan).members),
+          planned_members(setup.members == Members::unknown ? Members::unknown
+                                                            : setup_for(plan).members),
           decodes(mapping.decode),
           guesses(mapping.shapes.empty()) {
         add_features(mapping.features, setup.features);

@@ -314,4 +314,8 @@ inline constexpr const char* uncaptured = "squall-not-yet-captured";
 /// Whether the plan has a definition whose nodes write traces.
 [[nodiscard]] bool writes_traces(const Plan& plan);
 
+/// Whether its cluster may begin with fewer voters than nodes, so that no rule may count quorums.
+/// Any hook can cause that, but a decoder or a mapping shows that the user has considered it.
+[[nodiscard]] bool may_grow(const Plan& plan);
+
 }  // namespace squall::harness::services

@@ -342,4 +342,11 @@ bool writes_traces(const Plan& plan) {
     return service && service->writes_traces();
 }
 
+bool may_grow(const Plan& plan) {
+    const auto service = definition_of(plan);
+    return service &&
+           (!service->join.empty() || ((service->prepare || !service->setup.empty()) &&
+                                       service->decoder.empty() && plan.message_mapping.empty()));
+}
+
 }  // namespace squall::harness::services

@@ -1,5 +1,6 @@
 """Unchanged programs in the simulator, as a user runs them: emulated_test.py SQUALL CASE"""
 import json
+import re
 import shutil
 import socket
 import subprocess
@@ -12,6 +13,7 @@ sys.path.insert(0, str(HERE.parent / "lockstep"))
 from hosts_test import Case  # noqa: E402
 
 STORE = HERE / "threaded_store.py"
+SYSTEMS = HERE.parents[2] / "harness/systems"
 SHORT = "--nodes 1 --time-limit 2 --interval 0.4 --election-timeout 0.2 --keys 1 --write-once-rate 0"
 
 SERVICE = f"""squall_service = 1
@@ -226,7 +228,11 @@ class Services(Case):
                                  f"--write-once-rate 0 --no-shrink {flags}")
 
     def test_lines_of_json_get_the_rules_of_raft(self):
-        self.assertRegex(self.service(0, "--faults partition,kill"), r"rules +1[4-9] of 32")
+        (self.folder / "guess.toml").write_text("decode = true\n")
+        known = self.service(0, "--faults partition,kill --message-mapping guess.toml")
+        self.assertRegex(known, r"rules +1[4-9] of 32.*election-safety")
+        # node.prepare might make one node the only founder.
+        self.assertRegex(self.service(0, "--faults partition,kill"), r"rules +(1[0-3]|[1-9]) of 32")
         self.assertRegex(self.service(1, "--faults partition,kill --set defect=generous --seeds 5"), "INVALID: vote-")
 
     def test_other_messages_need_a_decoder(self):
@@ -255,6 +261,45 @@ class Services(Case):
         flags = "sim --system raft-node-service --seed 1 --nodes 3 --time-limit 5 --rate 20 --no-shrink --faults"
         self.assertRegex(self.squall(0, f"{flags} transfer,power"), r"transfer +[1-9] injected; leaders changed [1-9]")
         self.assertIn("applied-hash", self.checks("valid"))
+
+    def test_traces_guide_the_search(self):
+        output = self.squall(0, "sim --system raft-node-service --search --seed 1 --seeds 3 --nodes 3")
+        self.assertRegex(output, r"search: [1-9]\d+ abstract states")
+
+    def test_copies_of_a_client_share_their_imports_but_no_generator_or_time(self):
+        text = (SYSTEMS / "raft-node-service.toml").read_text().replace("raft_node_client.py", "client.py")
+        (self.folder / "own.toml").write_text(text)
+        flags = "sim --system own.toml --seed 1 --nodes 3 --time-limit 3 --rate 50 --faults none"
+        for module, call, distinct in [("random", "getrandbits(64)", 3), ("time", "monotonic_ns()", 2)]:
+            (self.folder / "client.py").write_text(
+                f"import runpy, sys, {module}\nprint('client', hash('text'), {module}.{call}, file=sys.stderr)\n"
+                f"runpy.run_path('{SYSTEMS}/raft_node_client.py')\n")
+            self.squall(0, flags)
+            clients = re.findall(r"client (\S+) (\d+)", self.read("nodes/clients.log"))
+            self.assertEqual(len({hashed for hashed, _ in clients}), 1)
+            self.assertGreaterEqual(len({drawn for _, drawn in clients}), distinct)
+        (self.folder / "client.py").write_text("import missing_module\n")
+        self.assertIn("client program ended", self.squall(3, flags))
+
+
+class RealTwin(Case):
+    """The same definitions on real processes."""
+
+    def service(self, code, flags, more=""):
+        (self.folder / "bridge.toml").write_text(SERVICE + more)
+        output = self.squall(code, "run --system bridge.toml --seed 1 --nodes 3 --time-limit 3 --rate 40 "
+                                   f"--write-once-rate 0 {flags}")
+        if "--network netns" in output:
+            self.skipTest("no network namespace can be made here")
+        return output
+
+    def test_rules_see_json_and_decoded_messages(self):
+        self.assertRegex(self.service(0, "--faults kill --interval 1"), r"rules +[1-9]\d? of 32.*durable-acknowledgement")
+        table = f'[peers]\ndecoder = ["{sys.executable}", "{{folder}}/decoder.py"]\n'
+        (self.folder / "decoder.py").write_text(DECODER)
+        self.assertRegex(self.service(0, "--faults none --set framing=length", table), r"rules +1\d of 32")
+        (self.folder / "decoder.py").write_text("print('[]')")
+        self.assertRegex(self.service(3, "--faults none --set framing=length", table), "peers.decoder is broken.*JSON object")
 
 
 if __name__ == "__main__":

@@ -64,6 +64,18 @@ bool fails_here(const Plan& plan) {
            has_write(plan, 101) && plan.nodes >= 3;
 }
 
+TEST(Session, TriesSmallPlansFirstOnlyForWholePrograms) {
+    const auto faults_in_first_plan = [](const std::string& system) {
+        ObservedRun run = recorded_run();
+        run.plan.system = system;
+        run.plan.program = {"program"};
+        return Shrinker(run).next().value_or(run.plan).faults.size();
+    };
+
+    EXPECT_LE(faults_in_first_plan("maelstrom"), 4U);
+    EXPECT_GT(faults_in_first_plan("host"), 10U);
+}
+
 TEST(Session, LeavesWhatTheFailureNeedsWhenEveryRunTells) {
     SessionOptions options;
     options.run = fails_here;

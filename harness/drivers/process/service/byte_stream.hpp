@@ -53,6 +53,10 @@ struct StreamPlace {
 inline constexpr const char* undecoded_messages =
     "peer messages in JSON, or peers.decoder in the definition";
 
+/// What they miss if only some connections carry JSON. The others might carry snapshots.
+inline constexpr const char* undecoded_connections =
+    "peers.decoder, because not all connections between the nodes carry JSON";
+
 /// Returns the name of a message for reports and faults: its `type`, `method` or standard `kind`.
 [[nodiscard]] std::string type_of_body(std::string_view body);
 

@@ -9,6 +9,7 @@
 #include "harness/drivers/process/service/hook_command.hpp"
 #include "harness/drivers/process/service/service_runtime.hpp"
 #include "harness/support/failure.hpp"
+#include "harness/systems/dialect/mapping.hpp"
 #include "history/assert.hpp"
 
 namespace squall::harness::process {
@@ -16,6 +17,7 @@ namespace squall::harness::process {
 namespace {
 
 constexpr std::size_t recorded_bytes_max = std::size_t{256} << 20U;
+constexpr auto decoding_time_max = std::chrono::seconds(30);
 
 /// Runs the user's decoder on an io_context of its own.
 class Decoder {
@@ -47,13 +49,12 @@ class Decoder {
 
 }  // namespace
 
-PeerTraffic::PeerTraffic(const Plan& plan, const services::Description& service)
-    : plan_(plan), decoder_(decoder_command(service)) {}
+PeerTraffic::PeerTraffic(const Plan& plan)
+    : plan_(plan), ended_(!dialect::read_mapping(plan.message_mapping, "message_mapping").decode) {}
 
-void PeerTraffic::log_decoder_to(std::string file) {
-    if (decoder_) {
-        decoder_->log_file = std::move(file);
-    }
+void PeerTraffic::use_decoder(os::Command command) {
+    const std::scoped_lock lock(mutex_);
+    decoder_ = std::move(command);
 }
 
 void PeerTraffic::frame_arrives(nemesis::Link link, std::string_view frame) {
@@ -72,8 +73,9 @@ void PeerTraffic::frame_arrives(nemesis::Link link, std::string_view frame) {
         const std::size_t first = progress.bytes.find_first_not_of(" \t\r\n");
         if (!decoder_ && first != std::string::npos && !std::exchange(sender.spoke, true) &&
             progress.bytes[first] != '{') {
+            // This byte suffices to show that the stream is opaque.
             streams_.drop_latest();
-            return;
+            progress.bytes = progress.bytes.substr(first, 1);
         }
         if (sender.life < starts.size()) {
             events_[starts[sender.life]].late.push_back(events_.size());
@@ -83,7 +85,7 @@ void PeerTraffic::frame_arrives(nemesis::Link link, std::string_view frame) {
                            .time = std::chrono::steady_clock::now().time_since_epoch(),
                            .bytes = std::move(progress.bytes)});
     }
-    ended_ = recorded_bytes_ + streams_.waiting_bytes() > recorded_bytes_max;
+    ended_ = incomplete_ = recorded_bytes_ + streams_.waiting_bytes() > recorded_bytes_max;
 }
 
 void PeerTraffic::node_starts(NodeId node) {
@@ -101,19 +103,27 @@ void PeerTraffic::note(std::function<void(StdioObserver&)> event) {
     }
 }
 
-/// Returns whether there are any.
-bool PeerTraffic::find_messages() {
+/// Returns whether there are any. Drops the events for which there is no time.
+bool PeerTraffic::find_messages(const std::atomic<int>* stop_requests) {
+    const auto deadline = std::chrono::steady_clock::now() + decoding_time_max;
+    const int earlier_requests = stop_requests == nullptr ? 0 : stop_requests->load();
     std::optional<Decoder> decoder;
     std::map<std::uint64_t, JsonFramer> framers;
-    if (decoder_) {
-        decoder.emplace(*decoder_);
-    }
     bool found = false;
-    for (Event& event : events_) {
-        if (!event.other) {
+    for (std::size_t i = 0; i < events_.size(); ++i) {
+        Event& event = events_[i];
+        if (std::chrono::steady_clock::now() > deadline ||
+            (stop_requests != nullptr && *stop_requests > earlier_requests)) {
+            events_.resize(i);
+            incomplete_ = true;
+        } else if (!event.other) {
             const std::string bytes = std::exchange(event.bytes, {});
-            event.frames = decoder ? decoder->decode(event.place, bytes)
-                                   : framers[event.place.stream].feed(bytes);
+            JsonFramer& framer = framers[event.place.stream];
+            event.frames =
+                !decoder_
+                    ? framer.feed(bytes)
+                    : (decoder ? *decoder : decoder.emplace(*decoder_)).decode(event.place, bytes);
+            event.opaque = framer.opaque();
             found = found || !event.frames.empty();
         }
     }
@@ -139,14 +149,17 @@ void PeerTraffic::deliver(Event& event, Time time, StdioObserver& observer) {
         dialect::annotate(logged, event.decoded[i]);
         log_.ended(time, log_.add(time, std::move(logged)), Fate::arrived);
     }
+    if (event.opaque) {
+        observer.rules().suspend(undecoded_connections);
+    }
 }
 
-void PeerTraffic::conclude(Time origin, RunRecord& record) {
+void PeerTraffic::conclude(Time origin, const std::atomic<int>* stop_requests, RunRecord& record) {
     std::unique_lock lock(mutex_);
-    const bool too_long = std::exchange(ended_, true);
+    ended_ = true;
     lock.unlock();
     try {
-        if (!record.void_reason.empty() || !find_messages()) {
+        if (!record.void_reason.empty() || !find_messages(stop_requests)) {
             record.rules = checker::rules::unchecked_rules(
                 plan_.loopback ? "peer messages, which Squall sees only with --network netns"
                                : undecoded_messages);
@@ -157,21 +170,25 @@ void PeerTraffic::conclude(Time origin, RunRecord& record) {
         record.void_after_run = true;
         return;
     }
-    StdioObserver observer(plan_, false);
+    checker::rules::Setup setup = dialect::setup_for(plan_);
+    setup.members = services::may_grow(plan_) ? checker::rules::Members::unknown : setup.members;
+    StdioObserver observer(plan_, std::move(setup), false);
     observer.begin(origin);
     Time time{};
     for (Event& event : events_) {
         for (const std::size_t later : event.late) {
-            send(events_[later], time, observer);
+            if (later < events_.size()) {
+                send(events_[later], time, observer);
+            }
         }
         time = std::max(time, event.time - origin);
         event.other ? event.other(observer) : deliver(event, time, observer);
     }
     observer.conclude(record);
-    if (too_long) {
-        record.remarks.push_back(
-            fmt::format("the rules saw only the first {:.0f} s, which had 256 MiB of peer traffic",
-                        history::to_seconds(time)));
+    if (incomplete_) {
+        record.remarks.push_back(fmt::format(
+            "the rules saw only the first {:.0f} s; Squall decodes at most 256 MiB, for 30 s",
+            history::to_seconds(time)));
     }
 }
 

@@ -6,6 +6,7 @@
 // a message counts as sent just before the node's next start.
 #pragma once
 
+#include <atomic>
 #include <functional>
 #include <map>
 #include <mutex>
@@ -14,17 +15,18 @@
 
 #include "harness/drivers/process/service/tcp_streams.hpp"
 #include "harness/drivers/process/stdio/stdio_observer.hpp"
-#include "harness/systems/services/description.hpp"
+#include "harness/support/os/child.hpp"
 
 namespace squall::harness::process {
 
 /// The recording calls may come from any thread.
 class PeerTraffic {
   public:
-    /// `plan` must outlive it. Throws Failure if the decoder does not exist.
-    PeerTraffic(const Plan& plan, const services::Description& service);
+    /// `plan` must outlive it.
+    explicit PeerTraffic(const Plan& plan);
 
-    void log_decoder_to(std::string file);
+    /// Call it before any node starts. Without a decoder, only JSON objects are messages.
+    void use_decoder(os::Command command);
 
     /// Call it before the receiver gets the frame.
     void frame_arrives(nemesis::Link link, std::string_view frame);
@@ -34,8 +36,8 @@ class PeerTraffic {
     void note(std::function<void(StdioObserver&)> event);
 
     /// Decodes the recording. A broken decoder makes the run void. `origin` is the run's time 0 on
-    /// the monotonic clock.
-    void conclude(Time origin, RunRecord& record);
+    /// the monotonic clock. A further one of `stop_requests`, which may be null, ends the decoding.
+    void conclude(Time origin, const std::atomic<int>* stop_requests, RunRecord& record);
 
     [[nodiscard]] std::vector<NodeMessage> messages() const { return sim::MessageLog(log_).take(); }
 
@@ -47,6 +49,7 @@ class PeerTraffic {
         std::string bytes{};
         std::vector<std::size_t> late{};  ///< The events with bytes of the process before a start.
         std::vector<Frame> frames{};
+        bool opaque = false;
         std::vector<dialect::Decoded> decoded{};  ///< Of the frames, once they are sent.
     };
 
@@ -55,7 +58,7 @@ class PeerTraffic {
         bool spoke = false;
     };
 
-    bool find_messages();
+    bool find_messages(const std::atomic<int>* stop_requests);
     static void send(Event& event, Time time, StdioObserver& observer);
     void deliver(Event& event, Time time, StdioObserver& observer);
 
@@ -67,7 +70,8 @@ class PeerTraffic {
     std::map<NodeId, std::vector<std::size_t>> starts_;  ///< Positions in `events_`.
     std::vector<Sender> senders_{Sender()};              ///< By stream.
     std::size_t recorded_bytes_ = 0;
-    bool ended_ = false;
+    bool ended_;
+    bool incomplete_ = false;
     sim::MessageLog log_{true};
 };
 

@@ -70,7 +70,7 @@ class ServiceWiring final : public Wiring {
         : plan_(plan),
           news_(std::move(news)),
           network_(make_service_network(plan)),
-          traffic_(plan, services::definition_of(plan).value()),
+          traffic_(plan),
           links_(io,
                  [this](boost::asio::io_context& thread) {
                      return network_->make_links(
@@ -86,7 +86,10 @@ class ServiceWiring final : public Wiring {
     [[nodiscard]] os::Command command(NodeId node, const std::string& directory) override {
         const std::string log = std::filesystem::path(directory).parent_path() / "clients.log";
         control_.log_clients_to(log);
-        traffic_.log_decoder_to(log);
+        if (auto decoder = plan_.loopback ? std::nullopt : decoder_command(service_)) {
+            decoder->log_file = log;
+            traffic_.use_decoder(std::move(*decoder));
+        }
         services::Launch launch = services::launch_of(service_, node, places_);
         logs_.watch(node, directory);
         if (!logs_.keep_traces()) {
@@ -139,7 +142,8 @@ class ServiceWiring final : public Wiring {
         // It may keep its state in memory only.
         if (std::error_code unreadable;
             !spawned_.insert(node).second &&
-            std::filesystem::is_empty(places_.at(node).data_directory, unreadable)) {
+            (plan_.declared_limits.log_in_memory ||
+             std::filesystem::is_empty(places_.at(node).data_directory, unreadable))) {
             note_lost_state(node);
         }
         traffic_.node_starts(node);
@@ -200,7 +204,9 @@ class ServiceWiring final : public Wiring {
         control_.begin_run();
     }
 
-    void conclude(RunRecord& record) override { traffic_.conclude(origin_, record); }
+    void conclude(RunRecord& record) override {
+        traffic_.conclude(origin_, news_.stop_requests, record);
+    }
 
     [[nodiscard]] std::vector<NodeMessage> messages(Time /*origin*/) const override {
         return traffic_.messages();

@@ -9,8 +9,8 @@
 
 namespace squall::harness::process {
 
-StdioObserver::StdioObserver(const Plan& plan, bool timed)
-    : Observer(plan, dialect::setup_for(plan), timed), nodes_(plan.nodes) {
+StdioObserver::StdioObserver(const Plan& plan, checker::rules::Setup setup, bool timed)
+    : Observer(plan, std::move(setup), timed), nodes_(plan.nodes) {
     // The clock of the run stands still until it begins, so no rule may measure time yet.
     for (NodeId node = 1; node <= nodes_; ++node) {
         rules().clock_fault(node, true);

@@ -17,8 +17,8 @@ namespace squall::harness::process {
 
 class StdioObserver : public dialect::Observer {
   public:
-    /// `timed` is as for the Observer.
-    explicit StdioObserver(const Plan& plan, bool timed = true);
+    /// The arguments are those of the Observer.
+    StdioObserver(const Plan& plan, checker::rules::Setup setup, bool timed);
 
     /// `origin` is the run's time 0 on the monotonic clock. Earlier messages get that time.
     void begin(Time origin);

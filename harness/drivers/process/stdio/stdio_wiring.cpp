@@ -413,7 +413,7 @@ class StdioWiring final : public Wiring {
     maelstrom::Exchange exchange_;
     maelstrom::BreachLog breaches_;
     StdioLinks links_;
-    StdioObserver observer_{plan_};
+    StdioObserver observer_{plan_, dialect::setup_for(plan_), true};
     ServiceLink services_;
     asio::steady_timer look_timer_;
     std::map<NodeId, StdioNode> nodes_;

@@ -140,10 +140,12 @@ class Comparing {
     /// These pairs have no counters, so they can convict a patch, but a pass needs real processes.
     void emulate_own_raft(Clock::time_point end) {
         const ComparedSides whole = sides_.in_emulator();
-        const EmulatedPlans plans(options_, session_, sides_);
-        SimulatedPairs(session_, whole, options_.jobs, [&plans](std::uint64_t seed) {
-            return with_fixed_times(plans(seed));
-        }).go(end);
+        EmulatedPlans plans(options_, session_, sides_);
+        SimulatedPairs pairs(session_, whole, options_.jobs, [&plans](std::uint64_t seed) {
+            return with_fixed_times(plans.next(seed));
+        });
+        pairs.on_difference = [&plans](const Plan& plan) { plans.prefer(plan); };
+        pairs.go(end);
     }
 
     /// The pair that was drawn so.

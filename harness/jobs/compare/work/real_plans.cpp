@@ -102,8 +102,23 @@ EmulatedPlans::EmulatedPlans(const CompareOptions& options,
     }
 }
 
-Plan EmulatedPlans::operator()(std::uint64_t seed) const {
-    return planners_[history::mix(seed) % planners_.size()].searched(seed);
+Plan EmulatedPlans::next(std::uint64_t seed) {
+    std::unique_lock lock(mutex_);
+    const std::size_t index = !preferred_.empty() && ++turns_ % 4 != 0
+                                  ? preferred_[history::mix(seed) % preferred_.size()]
+                                  : general_turns_++ % planners_.size();
+    lock.unlock();
+    return planners_[index].searched(seed);
+}
+
+void EmulatedPlans::prefer(const Plan& plan) {
+    const std::scoped_lock lock(mutex_);
+    for (std::size_t index = 0; index < planners_.size(); ++index) {
+        if (planners_[index].common().program.front() == plan.program.front() &&
+            std::ranges::count(preferred_, index) == 0) {
+            preferred_.push_back(index);
+        }
+    }
 }
 
 }  // namespace squall::harness::compare::work

@@ -3,6 +3,7 @@
 
 #include <cstdint>
 #include <map>
+#include <mutex>
 #include <string>
 
 #include "harness/jobs/compare/work/options.hpp"
@@ -45,11 +46,17 @@ class EmulatedPlans {
                   const CompareSession& session,
                   const ComparedSides& sides);
 
-    /// Allows concurrent calls.
-    [[nodiscard]] Plan operator()(std::uint64_t seed) const;
+    /// The programs take turns, but the preferred ones get three of four. Both functions allow
+    /// concurrent calls.
+    [[nodiscard]] Plan next(std::uint64_t seed);
+    void prefer(const Plan& plan);
 
   private:
     std::vector<request::Planner> planners_;
+    std::mutex mutex_;
+    std::vector<std::size_t> preferred_;
+    std::size_t turns_ = 0;
+    std::size_t general_turns_ = 0;
 };
 
 }  // namespace squall::harness::compare::work

@@ -163,6 +163,9 @@ void SimulatedPairs::go(CompareSession::Clock::time_point until) {
         if (search_) {
             search_->tell(tried.seen);
         }
+        if (!tried.pair.outcome.identical) {
+            on_difference(tried.pair.plan);
+        }
         take(tried.pair);
         look_for_setback(tried.pair);
         show();
@@ -204,6 +207,10 @@ JudgedPair SimulatedPairs::run_pair(campaign::Executor& base,
                                     std::move(plan),
                                     sides_.host_coverage.get(),
                                     !inherits_effect && identical_lead_ > 0);
+    if (sides_.emulated && !sides_.planner) {
+        // The counters do not work in the emulator, and many of these programs lack the change.
+        pair.outcome.reached = pair.coverage.reached = !pair.outcome.identical;
+    }
     if (!inherits_effect) {
         identical_lead_ += pair.outcome.identical ? 1 : -1;
     }

@@ -37,6 +37,9 @@ class SimulatedPairs {
     /// Adds the search's states and missing pairs of features to the session's findings.
     void describe_search() const;
 
+    /// `go` calls it for each plan in which the patch had an effect.
+    std::function<void(const Plan&)> on_difference = [](const Plan&) {};
+
   private:
     struct Tried {
         JudgedPair pair;
