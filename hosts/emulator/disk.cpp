@@ -266,8 +266,8 @@ long Inode::status(struct stat& into) const {
     into.st_ino = number;
     into.st_mode = mode | (directory ? S_IFDIR : S_IFREG);
     into.st_nlink = directory ? 2 : parent != nullptr ? 1 : 0;
-    into.st_uid = static_cast<uid_t>(kernel(SYS_geteuid));
-    into.st_gid = static_cast<gid_t>(kernel(SYS_getegid));
+    into.st_uid = user_id;
+    into.st_gid = user_id;
     into.st_size = size;
     into.st_blksize = page_bytes;
     into.st_blocks = (size + block_bytes - 1) / block_bytes;

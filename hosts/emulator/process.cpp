@@ -141,6 +141,16 @@ void add_process_calls() {
     }
     always_return<process_id>({SYS_getpid, SYS_getpgrp, SYS_getpgid, SYS_getsid, SYS_setsid});
     always_return<1>({SYS_getppid});
+    // Some programs mix these into their seeds, and a plan must repeat for every user.
+    always_return<user_id>({SYS_getuid, SYS_geteuid, SYS_getgid, SYS_getegid});
+    always_return<0>({SYS_getgroups});
+    for (const long number : {SYS_getresuid, SYS_getresgid}) {
+        on(number, [](int* real, int* effective, int* saved) {
+            *real = *effective = *saved = user_id;
+            return 0L;
+        });
+    }
+    kernel(SYS_umask, S_IWGRP | S_IWOTH);
     always_return<-ECHILD>({SYS_wait4, SYS_waitid});
     // Priorities, placement and locked memory change nothing that a program can observe here.
     always_return<0>({SYS_sched_setaffinity,
@@ -162,13 +172,6 @@ void add_process_calls() {
                     SYS_munmap,
                     SYS_madvise,
                     SYS_umask,
-                    SYS_getuid,
-                    SYS_geteuid,
-                    SYS_getgid,
-                    SYS_getegid,
-                    SYS_getresuid,
-                    SYS_getresgid,
-                    SYS_getgroups,
                     SYS_sched_get_priority_min,
                     SYS_sched_get_priority_max});
 }

@@ -14,6 +14,7 @@
 namespace squall::emulator {
 
 inline constexpr int process_id = 1000;
+inline constexpr int user_id = 65534;  ///< Also the group; every system knows it as "nobody".
 
 /// Makes the caller the first fiber.
 void start_scheduler();

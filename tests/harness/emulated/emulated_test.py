@@ -153,7 +153,7 @@ class Disks(Store):
 class Commands(Store):
     def test_the_machine_shows_a_long_simulated_uptime_only(self):
         self.threaded(0, "uptime")
-        self.assertIn("uptime: False True", self.read("nodes/1/log"))
+        self.assertIn("uptime: False True 65534 (65534, 65534, 65534)", self.read("nodes/1/log"))
 
     def test_a_start_outside_the_emulator_is_announced(self):
         output = self.squall(3, f"sim --seed 1 {SHORT} --bin /bin/sh -- -c", "echo a | cat >&2")

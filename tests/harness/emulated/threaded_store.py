@@ -94,7 +94,7 @@ MISDEEDS = {
     "exit": lambda: os._exit(7),
     "foreign-state": lambda: print(Path("/proc/self/maps").read_text(), file=sys.stderr),
     "uptime": lambda: (os.chdir("/"), print("uptime:", os.path.exists("proc/./uptime"), time.monotonic() > 3600,
-                                            file=sys.stderr)),
+                                            os.getuid(), os.getresgid(), file=sys.stderr)),
     "spin": spin,
     "poll": poll,
     "dial": dial,
