@@ -76,7 +76,7 @@ def policies(*names: str, budget: str = "60s", pairs: int = 2000, seed: int = 1)
 
 
 def real_patches(*names: str, budget: str = "2m", seed: int = 1) -> None:
-    """The verdicts and real runs of `squall compare` on patches to raft/runtime and raft/net.
+    """The verdicts and real runs of `squall compare` on patches to raft/runtime, raft/net and raft/api.
 
     Names are patterns, such as 'bad-real-0[12]'; the default is all. $SQUALL: a built squall.
     """

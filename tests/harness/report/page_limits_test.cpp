@@ -91,6 +91,23 @@ TEST(PageLimits, LogLinesNextToTheFindingAreKept) {
     EXPECT_EQ(json.at("lines").back().at(2), "line 505");
 }
 
+TEST(PageLimits, ACrashShowsTheEndOfItsLog) {
+    std::string log;
+    for (int i = 0; i < 1000; ++i) {
+        log += "line " + std::to_string(i) + ".\n";
+    }
+    Results results;
+    results.checks = {{.name = "no-crash",
+                       .verdict = checker::Verdict::invalid,
+                       .reason = "n1 ended",
+                       .details = {"n1: signal 11", log}}};
+
+    const std::string page = html(results, {});
+
+    EXPECT_NE(page.find("line 990."), std::string::npos);
+    EXPECT_EQ(page.find("line 1."), std::string::npos);
+}
+
 /// Not judged: the size is that of the page.
 std::string page_of(const RunRecord& record, const Material& more = {}) {
     Results results;
