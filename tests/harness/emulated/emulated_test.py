@@ -294,12 +294,14 @@ class RealTwin(Case):
         return output
 
     def test_rules_see_json_and_decoded_messages(self):
-        self.assertRegex(self.service(0, "--faults kill --interval 1"), r"rules +[1-9]\d? of 32.*durable-acknowledgement")
+        self.assertRegex(self.service(0, "--faults kill --interval 1"),
+                         r"rules +[1-9]\d? of 32.*durable-acknowledgement")
         table = f'[peers]\ndecoder = ["{sys.executable}", "{{folder}}/decoder.py"]\n'
         (self.folder / "decoder.py").write_text(DECODER)
         self.assertRegex(self.service(0, "--faults none --set framing=length", table), r"rules +1\d of 32")
         (self.folder / "decoder.py").write_text("print('[]')")
-        self.assertRegex(self.service(3, "--faults none --set framing=length", table), "peers.decoder is broken.*JSON object")
+        self.assertRegex(self.service(3, "--faults none --set framing=length", table),
+                         "peers.decoder is broken.*JSON object")
 
 
 if __name__ == "__main__":

@@ -78,7 +78,7 @@ TEST(TcpStreams, TellsConnectionsAndTheirDirectionsApart) {
     EXPECT_EQ(streams.add(1, 2, whole).bytes, "abc");
 }
 
-/// n1 campaigns in term 5 and restarts. Then its request for term 3 arrives.
+/// n1 votes in term 5 and restarts. Then its request for term 3 arrives.
 RunRecord after_late_request(bool on_old_connection, std::string_view other_bytes = {}) {
     const auto request = [](int term) {
         return fmt::format(
@@ -90,13 +90,16 @@ RunRecord after_late_request(bool on_old_connection, std::string_view other_byte
     traffic.node_starts(1);
     traffic.frame_arrives({1, 2}, tcp_frame(9, 0, syn_flag));
     traffic.frame_arrives({1, 3}, tcp_frame(9, 0, syn_flag));
-    traffic.frame_arrives({1, 2}, tcp_frame(9, 1, ack_flag, request(5)));
+    traffic.frame_arrives({2, 1}, tcp_frame(8, 0, syn_flag, request(5)));
+    traffic.frame_arrives(
+        {1, 2},
+        tcp_frame(9, 1, ack_flag, R"({"raft":{"kind":"vote_response","term":5,"granted":true}})"));
     traffic.frame_arrives({2, 1}, tcp_frame(9, 0, syn_flag, other_bytes));
     traffic.node_starts(1);
     traffic.frame_arrives({1, 3}, tcp_frame(10, 0, syn_flag));
     traffic.frame_arrives({1, 3}, tcp_frame(on_old_connection ? 9 : 10, 1, ack_flag, request(3)));
     traffic.conclude({}, nullptr, record);
-    EXPECT_EQ(traffic.messages().size(), 2U);
+    EXPECT_EQ(traffic.messages().size(), 3U);
     return record;
 }
 
