@@ -67,12 +67,16 @@ async fn take_part(node: &Node, current: &Current) -> Result<()> {
     joined.await
 }
 
-async fn run(node: Node, current: Current) {
+/// Each instance has its own runtime. Otherwise the tasks of its gRPC connections would outlive it,
+/// and refuse all later requests of those peers.
+fn run(node: Node, current: Current) {
     loop {
-        let outcome = take_part(&node, &current).await;
+        let runtime = tokio::runtime::Runtime::new().expect("a runtime can be created");
+        let outcome = runtime.block_on(take_part(&node, &current));
         *current.lock().unwrap() = None;
+        drop(runtime);
         eprintln!("joining again after {outcome:?}");
-        tokio::time::sleep(Duration::from_millis(200)).await;
+        std::thread::sleep(Duration::from_millis(200));
     }
 }
 
@@ -107,7 +111,8 @@ fn main() {
         let reads: String = setting("READS");
         assert!(reads == "log" || reads == "query", "reads is log or query");
         let current = Current::default();
-        tokio::spawn(run(node, current.clone()));
+        let shared = current.clone();
+        std::thread::spawn(move || run(node, shared));
         move |body| handle(current.clone(), body)
     })
 }
