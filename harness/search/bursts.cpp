@@ -233,19 +233,20 @@ class BurstWriter {
             return;
         }
         const NamedFaultClasses named(plan_, {timing.name});
-        std::vector<PlannedFault> steps =
-            named.all().front()->schedule({.seed = timing.draw,
-                                           .nodes = plan_.nodes,
-                                           .length = length,
-                                           .interval = 8 * length,
-                                           .election_timeout = timeout,
-                                           .duplicates = may_duplicate(plan_, scope_),
-                                           .rot = false,
-                                           .proven = true,
-                                           .episode = true,
-                                           .reboot_after_errors = true,
-                                           .wide = true,
-                                           .declared = plan_.declared_faults()});
+        const bool stalls = named.all().front()->name() == "stall";
+        std::vector<PlannedFault> steps = named.all().front()->schedule(
+            {.seed = timing.draw,
+             .nodes = plan_.nodes,
+             .length = length,
+             .interval = 8 * length,
+             .election_timeout = timeout,
+             .duplicates = may_duplicate(plan_, scope_),
+             .rot = false,
+             .proven = true,
+             .episode = true,
+             .reboot_after_errors = true,
+             .wide = true,
+             .declared = stalls ? plan_.declared_faults() : plan_.host_faults});
         const Duration shift = steps.empty() ? Duration{} : timing.at - steps.front().at;
         for (PlannedFault& step : steps) {
             step.at += shift;

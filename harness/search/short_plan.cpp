@@ -210,7 +210,7 @@ bool draw_only_ramps(const FeatureSet& possible, const Scope& scope, Plan& plan)
                                                                .election_timeout = timeout,
                                                                .proven = true,
                                                                .wide = true,
-                                                               .declared = plan.declared_faults()});
+                                                               .declared = plan.host_faults});
     return true;
 }
 

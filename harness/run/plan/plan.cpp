@@ -132,7 +132,9 @@ void materialise_faults(Plan& plan, Tier tier, FaultLayout layout) {
     plan.recovery_bound = std::max(plan.recovery_bound, time_to_get_over_faults(plan));
     // Earlier releases do not survive them.
     parameters.mistakes = plan.has(Ability::own_raft) && !upgrades;
-    parameters.declared = plan.declared_faults();
+    // Any declaration changes how ramps are drawn, so the emulator's count only where needed.
+    const bool stalls = std::ranges::count(names, "stall") > 0;
+    parameters.declared = stalls ? plan.declared_faults() : plan.host_faults;
     parameters.wide = layout != FaultLayout::narrow;
     const bool episodes = layout == FaultLayout::episodes;
     plan.episode_gap = episodes ? nemesis::episode_gap(plan.timing.election_max) : Duration{};

@@ -69,8 +69,8 @@ std::string page_line(const std::string& text) {
 /// Returns the last lines that fit the page, or the last one. They tell most about a crash.
 std::string end_of_log(const std::string& log) {
     std::size_t begin = 0;
-    for (std::size_t end = 0; log.size() - begin > line_bytes_max &&
-                              (end = log.find('\n', begin)) < log.size() - 1;) {
+    for (std::size_t end = 0;
+         log.size() - begin > line_bytes_max && (end = log.find('\n', begin)) < log.size() - 1;) {
         begin = end + 1;
     }
     return log.substr(begin);
@@ -82,7 +82,8 @@ Json checks_json(const Results& results, const Material& material, const PageLim
         Json details = Json::array();
         const std::span<const std::string> further = further_details(check);
         for (std::size_t i = 0; i < std::min(further.size(), limits.lines); ++i) {
-            details.push_back(page_line(check.name == "no-crash" ? end_of_log(further[i]) : further[i]));
+            details.push_back(
+                page_line(check.name == "no-crash" ? end_of_log(further[i]) : further[i]));
         }
         Json evidence = Json::array();
         for (std::size_t i = 0; i < std::min(check.evidence.size(), limits.lines); ++i) {
