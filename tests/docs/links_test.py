@@ -52,6 +52,12 @@ def words(page):
     return len(page.read_text().split())
 
 
+def counted_pages():
+    """All Markdown outside tests/, without the generated pages and the changelog."""
+    exempt = {ROOT / "CHANGELOG.md", ROOT / "docs/reference/commands.md", ROOT / "docs/reference/support.md"}
+    return {file for file in files(ROOT) if file.suffix == ".md" and ROOT / "tests" not in file.parents} - exempt
+
+
 def harness_readmes():
     return {file for file in files(ROOT) if file.name == "README.md" and ROOT / "harness" in file.parents}
 
@@ -72,12 +78,10 @@ class Manual(unittest.TestCase):
 
     def test_size_limits(self):
         readme, guides = ROOT / "README.md", list(ROOT.glob("docs/guides/*.md"))
-        generated = {ROOT / "docs/reference/commands.md", ROOT / "docs/reference/support.md"}
-        pages = {readme, *ROOT.glob("docs/**/*.md"), *harness_readmes()} - generated
         self.assertLessEqual(len(readme.read_text().splitlines()), 110)
         self.assertLessEqual(len(guides), 10)
         self.assertEqual([guide.name for guide in guides if words(guide) > 1200], [])
-        self.assertLessEqual(sum(map(words, pages)), 52000)
+        self.assertLessEqual(sum(map(words, counted_pages())), 58000)
 
     def test_each_layer_has_one_short_readme(self):
         harness, readmes = ROOT / "harness", harness_readmes()
