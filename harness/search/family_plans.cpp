@@ -128,6 +128,26 @@ void slow_one_disk(Draws& draws, NodeId node, Plan& plan) {
            plan);
 }
 
+/// Writes queue up only if a sync takes longer than the time between two requests. Slow syncs cost
+/// a simulation nothing, whereas more requests do. Each crash may then take back a queued write.
+void slow_all_disks(Draws& draws, const FeatureSet& possible, Plan& plan) {
+    const Duration delay = draws.share(plan.timing.election_max, 2, 12);
+    plan.rate = std::max(plan.rate, std::ceil(1 / history::to_seconds(delay)));
+    nemesis::DiskFault disks;
+    for (const NodeId node : every_node(plan)) {
+        disks.rules[node].sync_delay = delay;
+    }
+    append({.name = "disk",
+            .shape = "slow",
+            .duration = plan.time_limit,
+            .nodes = every_node(plan),
+            .action = std::move(disks),
+            .detail = fmt::format("disk: each sync takes {:.0f} ms longer",
+                                  1000 * history::to_seconds(delay))},
+           plan);
+    crash_slow_node(draws, possible, any_node(draws, plan), plan);
+}
+
 /// Clocks of different rates give unequal timeouts to any system, without a setting for that.
 void make_timeouts_unequal(Draws& draws, Plan& plan) {
     nemesis::ClockFault clocks;
@@ -145,7 +165,16 @@ void make_timeouts_unequal(Draws& draws, Plan& plan) {
            plan);
 }
 
-enum class Condition : std::uint8_t { threads, pauses, disk, storage, apply, timeouts, latency };
+enum class Condition : std::uint8_t {
+    threads,
+    pauses,
+    disk,
+    disks,
+    storage,
+    apply,
+    timeouts,
+    latency
+};
 
 /// Repeated entries are likelier.
 std::vector<Condition> conditions_for(const FeatureSet& possible,
@@ -161,6 +190,7 @@ std::vector<Condition> conditions_for(const FeatureSet& possible,
     offer(Condition::threads, 6, stalls("stall:threads"));
     offer(Condition::pauses, 2, !stalls("stall:threads") && possible.has(Feature::pause));
     offer(Condition::disk, 2, possible.has(Feature::disk));
+    offer(Condition::disks, 6, possible.has(Feature::disk) && scope.emulated);
     offer(Condition::storage, 1, stalls("stall:storage"));
     offer(Condition::apply, 1, stalls("stall:apply"));
     // A lease is unsafe beyond the agreed drift.
@@ -266,6 +296,9 @@ void add_background(const FeatureSet& possible, const Scope& scope, Plan& plan) 
             case Condition::disk:
                 slow_one_disk(draws, node, plan);
                 crash_slow_node(draws, possible, node, plan);
+                break;
+            case Condition::disks:
+                slow_all_disks(draws, possible, plan);
                 break;
             case Condition::storage:
                 add_hiccups(draws, {.name = "stall", .shape = "one:storage"}, node, 200, plan);

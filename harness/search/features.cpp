@@ -112,6 +112,8 @@ FeatureSet possible_features(const Plan& plan, const Scope& scope) {
         possible.set(feature, offered && (!is_fault(feature) || scope.allows(class_of(feature))));
     }
     possible.set(other, !scope.other_classes().empty());
+    // They need stray machines and direct access to the disks, which the emulator lacks.
+    possible.set(mistakes, possible.has(mistakes) && plan.emulated_node.empty());
     if (!scope.newest) {
         possible = possible.without({small_limits, priorities, procedures, mistakes});
         // On real processes, the running version injects these faults.

@@ -83,6 +83,7 @@ class FeatureSet {
 struct Scope {
     bool newest = true;      ///< If false, plans must suit the simulator of an earlier version.
     bool real_time = false;  ///< The plans run on real processes.
+    bool emulated = false;   ///< With `real_time`: those processes are in the emulator.
     /// The fault classes that may be drawn. Empty optional: those of raft-node or of the host.
     std::optional<std::vector<std::string>> classes{};
     /// Restores the values that the user has fixed. It is called after each group of draws, and

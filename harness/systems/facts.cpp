@@ -64,12 +64,18 @@ const SystemFacts& Plan::facts() const {
     }
     // A plan may name a program and leave `system` at its default. Nothing is known about it then.
     const SystemFacts& named = systems::facts_of(system);
-    return !program.empty() && named.abilities.has(Ability::own_raft) ? systems::facts_of("")
-                                                                      : named;
+    if (!named.abilities.has(Ability::own_raft) || (program.empty() && emulated_node.empty())) {
+        return named;
+    }
+    static const SystemFacts of_emulated_node = [facts = named]() mutable {
+        facts.abilities.set(Ability::emulation, true);
+        return facts;
+    }();
+    return program.empty() ? of_emulated_node : systems::facts_of("");
 }
 
 bool Plan::starts_programs(Tier tier) const {
-    return tier == Tier::processes || has(Ability::program);
+    return tier == Tier::processes || has(Ability::program) || has(Ability::emulation);
 }
 
 std::string Plan::own_replay() const {

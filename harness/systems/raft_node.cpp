@@ -323,6 +323,13 @@ class RaftNode : public SocketSystem {
         }
     }
 
+    void refine(Profile& profile) const override {
+        if (profile.tier == Tier::simulation && profile.plan.has(Ability::emulation)) {
+            profile.abilities.set(Ability::stalls, true);
+            profile.abilities.set(Ability::name_rules, true);
+        }
+    }
+
     [[nodiscard]] bool is_usual(const nemesis::FaultClass& fault,
                                 const Profile& profile) const override {
         if (profile.tier == Tier::processes && fault.name() == "power") {

@@ -25,6 +25,8 @@ namespace squall::emulator {
 namespace {
 
 constexpr Nanos clock_tick = 50;
+/// About as long as a real one, so that a thread which spins for a given time yields as often.
+constexpr Nanos yield_time = 2 * microsecond;
 constexpr Nanos wall_clock_start = 1'700'000'000 * second;
 /// Programs take a monotonic time of zero for the distant past.
 constexpr Nanos uptime_at_start = 100'000 * second;
@@ -329,6 +331,7 @@ void add_thread_calls() {
     on(SYS_exit, exit_thread);
     on(SYS_gettid, []() -> long { return running->id; });
     on(SYS_sched_yield, [] {
+        clock_time += yield_time;
         schedule();
         return 0L;
     });

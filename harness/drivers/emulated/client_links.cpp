@@ -6,6 +6,7 @@
 #include <fmt/format.h>
 
 #include "harness/systems/dialect/body.hpp"
+#include "harness/systems/services/base64.hpp"
 #include "history/assert.hpp"
 
 namespace squall::harness::emulated {
@@ -21,6 +22,39 @@ std::string ClientLinks::message(std::string_view from,
                        connection,
                        type,
                        fields);
+}
+
+std::string ClientLinks::data(std::string_view from,
+                              std::string_view to,
+                              std::string_view connection,
+                              std::string_view bytes) {
+    return message(
+        from, to, connection, "data", fmt::format(R"(,"base64":"{}")", services::to_base64(bytes)));
+}
+
+std::string ClientLinks::bytes_of(std::string_view data_message) {
+    return services::from_base64(dialect::unquoted(dialect::value_at(data_message, "body.base64")))
+        .value_or("");
+}
+
+std::string ClientLinks::dial_as_squall(NodeId node, std::uint16_t port, Listener listener) {
+    std::string name = fmt::format("c1.{}", ++own_connections_);
+    dial("c1",
+         node,
+         name,
+         message("c1",
+                 fmt::format("n{}", node),
+                 name,
+                 "connect",
+                 fmt::format(R"(,"port":{},"from_port":50000)", port)),
+         std::move(listener));
+    return name;
+}
+
+void ClientLinks::write_as_squall(NodeId node,
+                                  const std::string& connection,
+                                  std::string_view bytes) {
+    send(connection, "data", data("c1", fmt::format("n{}", node), connection, bytes));
 }
 
 void ClientLinks::dial(const std::string& client,

@@ -37,6 +37,9 @@ class ClientLinks {
               std::string line,
               Listener listener);
     void send(const std::string& connection, std::string_view type, std::string line);
+    /// The same for Squall's own requests, which come from c1. Returns the connection's name.
+    [[nodiscard]] std::string dial_as_squall(NodeId node, std::uint16_t port, Listener listener);
+    void write_as_squall(NodeId node, const std::string& connection, std::string_view bytes);
     /// Closes the client's end. Its listener is never called again.
     void abandon(const std::string& connection);
 
@@ -48,6 +51,11 @@ class ClientLinks {
                                              std::string_view connection,
                                              std::string_view type,
                                              std::string_view fields = {});
+    [[nodiscard]] static std::string data(std::string_view from,
+                                          std::string_view to,
+                                          std::string_view connection,
+                                          std::string_view bytes);
+    [[nodiscard]] static std::string bytes_of(std::string_view data_message);
 
   private:
     struct Link {
@@ -69,6 +77,7 @@ class ClientLinks {
 
     const Surroundings& world_;
     std::map<std::string, Link> links_;
+    std::uint64_t own_connections_ = 0;
 };
 
 }  // namespace squall::harness::emulated

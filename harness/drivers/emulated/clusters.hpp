@@ -22,4 +22,10 @@ namespace squall::harness::emulated {
     sim::TraceFeed& traces,
     sim::MessageLog& messages);
 
+[[nodiscard]] std::unique_ptr<lockstep::HostedCluster> make_node_cluster(
+    const Plan& plan,
+    lockstep::HostSession& session,
+    sim::TraceFeed& traces,
+    sim::MessageLog& messages);
+
 }  // namespace squall::harness::emulated

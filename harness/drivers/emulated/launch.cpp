@@ -70,11 +70,14 @@ HostOffer offer_for(const Plan& plan) {
     HostOffer offer;
     offer.emulated = true;
     offer.workloads = {plan.workload};
-    offer.connections = plan.has(Ability::namespaces);
+    offer.connections = plan.has(Ability::namespaces) || plan.has(Ability::own_raft);
     offer.election_timeout = plan.timing.election_max;
     offer.faults.insert(offer.faults.end(), {"stall", "stall:threads", "restore", "transfer"});
     if (changes_members(plan)) {
         offer.faults.emplace_back("member");
+    }
+    if (plan.has(Ability::procedures)) {
+        offer.faults.emplace_back("operator");
     }
     for (const auto& [name, values] : plan.changeable_settings) {
         offer.settings[name] = values;

@@ -25,8 +25,9 @@ class LoggingCluster : public lockstep::HostedCluster {
     /// Begins the node's next life with this program.
     void launch(lockstep::HostedNode& node, Launch program);
 
+    void hear(NodeId id, const lockstep::ProgramOutput& output) override;
+
   private:
-    void hear(NodeId id, const lockstep::ProgramOutput& output) final;
     void check_trace_files(RunRecord& record);
 
     struct TraceFile {

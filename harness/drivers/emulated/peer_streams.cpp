@@ -6,7 +6,6 @@
 
 #include "harness/drivers/process/service/hook_command.hpp"
 #include "harness/systems/dialect/body.hpp"
-#include "harness/systems/services/base64.hpp"
 #include "history/assert.hpp"
 
 namespace squall::harness::emulated {
@@ -44,9 +43,7 @@ std::vector<PeerStreams::Piece> PeerStreams::split(NodeId from, lockstep::PeerMe
         (!decoder_ && found->second.framer.opaque())) {
         return {{std::move(message)}};
     }
-    const std::string bytes =
-        services::from_base64(dialect::unquoted(dialect::value_at(message.line, "body.base64")))
-            .value_or("");
+    const std::string bytes = ClientLinks::bytes_of(message.line);
     std::vector<Frame> frames =
         decoder_ ? decode(found->second.place, bytes) : found->second.framer.feed(bytes);
     saw_opaque_ = saw_opaque_ || found->second.framer.opaque();
@@ -57,17 +54,16 @@ std::vector<PeerStreams::Piece> PeerStreams::split(NodeId from, lockstep::PeerMe
     std::size_t begin = 0;
     for (const auto& [end, body] : frames) {
         SQUALL_ASSERT(begin < end);
-        const std::string fields =
-            fmt::format(R"(,"base64":"{}")", services::to_base64(bytes.substr(begin, end - begin)));
-        Piece piece{
-            {to,
-             body.empty() ? "data" : process::type_of_body(body),
-             ClientLinks::message(
-                 fmt::format("n{}", from), fmt::format("n{}", to), connection, "data", fields),
-             connection},
-            body.empty()
-                ? ""
-                : fmt::format(R"({{"src":"n{}","dest":"n{}","body":{}}})", from, to, body)};
+        Piece piece{{to,
+                     body.empty() ? "data" : process::type_of_body(body),
+                     ClientLinks::data(fmt::format("n{}", from),
+                                       fmt::format("n{}", to),
+                                       connection,
+                                       std::string_view(bytes).substr(begin, end - begin)),
+                     connection},
+                    body.empty()
+                        ? ""
+                        : fmt::format(R"({{"src":"n{}","dest":"n{}","body":{}}})", from, to, body)};
         piece.message.type = lockstep::is_control(piece.message) ? "message" : piece.message.type;
         pieces.push_back(std::move(piece));
         begin = end;

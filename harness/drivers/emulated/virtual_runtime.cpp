@@ -2,12 +2,9 @@
 
 #include <utility>
 
-#include <fmt/format.h>
-
 #include "harness/drivers/process/netns/node_network.hpp"
 #include "harness/systems/dialect/body.hpp"
 #include "harness/systems/services/answer_text.hpp"
-#include "harness/systems/services/base64.hpp"
 #include "history/assert.hpp"
 
 namespace squall::harness::emulated {
@@ -20,13 +17,8 @@ class VirtualConnection final : public process::HttpConnection,
     VirtualConnection(ClientLinks& links,
                       const services::Description& service,
                       process::Endpoint endpoint,
-                      NodeId node,
-                      std::string name)
-        : links_(links),
-          service_(service),
-          endpoint_(std::move(endpoint)),
-          node_(node),
-          name_(std::move(name)) {}
+                      NodeId node)
+        : links_(links), service_(service), endpoint_(std::move(endpoint)), node_(node) {}
 
     ~VirtualConnection() override { links_.abandon(name_); }
 
@@ -35,15 +27,13 @@ class VirtualConnection final : public process::HttpConnection,
     void ask(const services::HttpRequest& request,
              std::function<void(const Outcome&)> done) override {
         done_ = std::move(done);
-        if (std::exchange(dialed_, true)) {
+        if (!name_.empty()) {
             write(request);
             return;
         }
-        links_.dial(
-            "c1",
+        name_ = links_.dial_as_squall(
             node_,
-            name_,
-            message("connect", fmt::format(R"(,"port":{},"from_port":50000)", endpoint_.port)),
+            endpoint_.port,
             [weak = weak_from_this()](std::string_view type, std::string_view line) {
                 if (const auto self = weak.lock()) {
                     self->hear(type, line);
@@ -66,17 +56,9 @@ class VirtualConnection final : public process::HttpConnection,
     }
 
   private:
-    [[nodiscard]] std::string message(std::string_view type, std::string_view fields) const {
-        return ClientLinks::message("c1", fmt::format("n{}", node_), name_, type, fields);
-    }
-
     void write(const services::HttpRequest& request) {
         exchange_ = process::exchange_bytes(service_, endpoint_, request);
-        links_.send(
-            name_,
-            "data",
-            message("data",
-                    fmt::format(R"(,"base64":"{}")", services::to_base64(exchange_->request))));
+        links_.write_as_squall(node_, name_, exchange_->request);
     }
 
     void hear(std::string_view type, std::string_view line) {
@@ -91,9 +73,7 @@ class VirtualConnection final : public process::HttpConnection,
                 false);
             return;
         }
-        received_ +=
-            services::from_base64(dialect::unquoted(dialect::value_at(line, "body.base64")))
-                .value_or("");
+        received_ += ClientLinks::bytes_of(line);
         const std::optional<Outcome> outcome = exchange_->read(received_, type == "close");
         const auto* answer = outcome ? std::get_if<services::HttpAnswer>(&*outcome) : nullptr;
         if (outcome && !after_auth_) {
@@ -125,7 +105,6 @@ class VirtualConnection final : public process::HttpConnection,
     std::optional<services::HttpRequest> after_auth_;
     std::string received_;
     std::function<void(const Outcome&)> done_;
-    bool dialed_ = false;
     bool closed_ = false;
 };
 
@@ -162,8 +141,7 @@ std::shared_ptr<process::HttpConnection> VirtualRuntime::open(const services::De
         SQUALL_ASSERT(node < context_.plan.nodes);
         ++node;
     }
-    return std::make_shared<VirtualConnection>(
-        context_.links, service, endpoint, node, fmt::format("c1.{}", ++opened_));
+    return std::make_shared<VirtualConnection>(context_.links, service, endpoint, node);
 }
 
 std::shared_ptr<void> VirtualRuntime::run(const os::Command& command,

@@ -27,7 +27,6 @@ class VirtualRuntime final : public process::ServiceRuntime {
 
   private:
     Helper::Context& context_;
-    std::uint64_t opened_ = 0;
 };
 
 }  // namespace squall::harness::emulated

@@ -70,6 +70,7 @@ class HostedCluster : public sim::VirtualWorld {
 
     void start_node(NodeId id) override;
     void node_ended(NodeId id) override;
+    void faults_changed() override;
 
     // The clusters of emulated programs override these.
     /// Begins the node's next life, on the disk as it is.
@@ -86,6 +87,9 @@ class HostedCluster : public sim::VirtualWorld {
     virtual void send_to_peer(Member& sender, PeerMessage&& message) {
         transmit(sender, std::move(message), std::nullopt);
     }
+
+    /// The receiver can now read this data of a connection.
+    virtual void arrived(NodeId /*from*/, const PeerMessage& /*message*/) {}
 
     [[nodiscard]] Member& member(NodeId id) { return members_[id - 1]; }
 
@@ -123,7 +127,6 @@ class HostedCluster : public sim::VirtualWorld {
 
     void step_node(NodeId id, bool timer) override;
     void node_resumed(NodeId id) override;
-    void faults_changed() override;
 
     // Nodes.
     /// Returns false if the node has to wait.

@@ -17,9 +17,10 @@ void HostedCluster::transmit(Member& sender,
         is_control(message) || shown.empty()
             ? nullptr
             : observer_.sent(sender.node.server(), message.to, shown, now_);
-    const std::string kind = awaits_messages_ && !is_control(message) && !shown.empty()
-                                 ? nemesis::json_message_kind(message.type, shown)
-                                 : "";
+    const std::string kind =
+        awaits_messages_ && !is_control(message) && (!shown.empty() || message.type != "data")
+            ? nemesis::json_message_kind(message.type, shown)
+            : "";
     if (plan_.leader_by_messages) {
         const dialect::Standing standing = observer_.standing(sender.node.server());
         sender.node.infer_role(standing.role, standing.term);
@@ -116,6 +117,7 @@ void HostedCluster::on(sim::SegmentArrives&& event) {
         if (!is_control(segment.message)) {
             observer_.delivered(
                 member(event.link.from).node.server(), segment.message.to, segment.decoded);
+            arrived(event.link.from, segment.message);
         }
         receiver.node.deliver(std::move(segment.message.line));
     }

@@ -123,6 +123,8 @@ void JournaledFiles::apply(const DiskOperation& operation) {
                 File& file = files_.at(id);
                 const std::string_view bytes = operation.text;
                 const std::uint64_t offset = operation.number.value_or(file.bytes.size());
+                // Growing in two steps would copy a preallocated file.
+                file.bytes.reserve(offset + bytes.size());
                 const std::size_t tear = tears_.below(bytes.size(), id, journal_.stamp());
                 write(file, offset, bytes.substr(0, tear));
                 write(file, offset + tear, bytes.substr(tear));

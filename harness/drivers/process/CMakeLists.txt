@@ -59,6 +59,7 @@ squall_library(
           service/user_faults.cpp
           socket/courier.cpp
           socket/link_proxy.cpp
+          socket/member_access.cpp
           socket/node_observer.cpp
           socket/rule_feed.cpp
           socket/socket_wiring.cpp

@@ -201,6 +201,9 @@ Plan NodeProgram::applied_to(Plan plan) const {
         const auto found = program_paths.find(path.substr(path.rfind('/') + 1));
         path = found == program_paths.end() ? path : found->second;
     }
+    if (!plan.emulated_node.empty() && !node_binary.empty()) {
+        plan.emulated_node = node_binary;
+    }
     fix_host_settings(host_settings, plan);
     if (!service.empty()) {
         plan.service = service;

@@ -170,7 +170,8 @@ void require_system(const std::string& name,
 
 void require_emulation(const Plan& plan, Tier tier, const systems::Machine& machine) {
     if (tier == Tier::simulation && plan.has(Ability::emulation) && machine.obstacle_to_emulation) {
-        if (const std::string why = machine.obstacle_to_emulation(plan.program.at(0));
+        if (const std::string why =
+                machine.obstacle_to_emulation(node_program(plan, plan.emulated_node));
             !why.empty()) {
             throw UsageError(why);
         }
@@ -319,6 +320,12 @@ void check_plan(const std::string& source,
         refuse("{}: program: must name the program of a node", source);
     }
     at_place(source + ": program", [&] { require_emulation(plan, tier, machine); });
+    if (tier == Tier::simulation && !plan.emulated_node.empty() && has_mistakes(plan)) {
+        refuse(
+            "{}: emulated_node: the emulator cannot make the operator's mistakes; remove this "
+            "field and use --emulate, which leaves them out",
+            source);
+    }
     if (plan.nodes_from_zero && !profile.system.takes_node_names()) {
         refuse("{}: nodes_from_zero: nodes of {} are called n1, n2, ...", source, plan.system);
     }

@@ -58,7 +58,8 @@ Planner::Planner(Request request, const systems::Machine& machine)
         const systems::System& system = *systems::find_system(common_.system);
         abilities_ = system.abilities();
         offer_ = system.offer(common_, machine);
-        drawn_ = request_.has("swarm") && abilities_.has(Ability::simulation);
+        drawn_ = request_.has("swarm") && abilities_.has(Ability::simulation) &&
+                 !common_.has(Ability::emulation);
         if (drawn_ && request_.searches && request_.has("faults")) {
             choose_searched_faults();
         }
@@ -340,7 +341,7 @@ void Planner::draw_faults(Plan& plan) const {
     plan.snapshot_time = tunable ? usual_snapshot_time(plan) : Duration{};
     plan.repeated_values = draw_repeated_values(plan);
     // Simulations of our Raft check each read and each replica from inside, and keep their seeds.
-    if (request_.tier == Tier::processes || !abilities_.has(Ability::own_raft) || plan.audit) {
+    if (like_real() || !abilities_.has(Ability::own_raft) || plan.audit) {
         observe_fully(plan);
     }
 }

@@ -92,10 +92,12 @@ search::Method draw_family(const Request& request, const Plan& plan) {
     const bool may_idle = (plan.has(Ability::positions) || service) &&
                           !request.has("write-once-rate") && request.text("heal") != "quorum";
     // A service shows no broken rule, so a bug is found only if it reaches a client.
-    return point < 15 || (service && point >= 75) ? loaded
-           : point < 25                           ? background
-           : point < 33 && may_idle               ? idle
-                                                  : short_plan;
+    // The emulator's stalls and slow disks are background conditions, which real processes lack.
+    const bool emulated = request.tier == Tier::simulation;
+    return point < 15 || (service && point >= 75)                  ? loaded
+           : point < 25 || (emulated && point >= 45 && point < 75) ? background
+           : point < 33 && may_idle                                ? idle
+                                                                   : short_plan;
 }
 
 }  // namespace
@@ -178,6 +180,7 @@ Plan Planner::searched(std::uint64_t seed, bool newest, const search::FeatureSet
     }
     const search::Scope scope{.newest = newest,
                               .real_time = true,
+                              .emulated = request_.tier == Tier::simulation,
                               .classes = allowed,
                               .fix = [this](Plan& drawn) { keep_given(request_, common_, drawn); },
                               .narrow_links = searches_bandwidth(request_, profile)};
@@ -189,6 +192,12 @@ Plan Planner::searched(std::uint64_t seed, bool newest, const search::FeatureSet
     plan = family == search::Method::short_plan
                ? search::short_plan(std::move(plan), scope, required)
                : search::family_plan(family, std::move(plan), scope);
+    if (scope.emulated && !request_.has("operation-timeout") &&
+        Draws(seed, "search/patience").percent(25)) {
+        // Clients that give up and dial again leave their requests behind in the node.
+        plan.operation_timeout = std::min(plan.operation_timeout, plan.timing.election_max);
+        plan.late_bound = {};
+    }
     if (family == search::Method::idle) {
         plan.audit = false;
         plan.write_once_rate = 0;

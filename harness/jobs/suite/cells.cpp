@@ -47,6 +47,10 @@ class Expander {
         for (const std::string& system : matrix.systems) {
             const Program& program = *std::ranges::find(file_.programs, system, &Program::name);
             Request asked = Request{.tier = tier}.add(program.request).add(matrix.request);
+            if (tier == Tier::simulation && program.emulated &&
+                program.plan.has(Ability::own_raft)) {
+                asked.add("emulate", "", Rank::file);
+            }
             if (!program.missing.empty()) {
                 leave_out(fmt::format("{}/{}", to_string(tier), system), program.missing);
             } else if (matrix.search && (tier == Tier::processes || program.emulated)) {

@@ -243,6 +243,7 @@ void map_optional_fields(PlanFields& fields, Plan& plan) {
     fields.if_set("repeated_values", plan.repeated_values, {0, 100});
     fields.if_set("value_bytes", plan.value_bytes, {0, limits::value_bytes_max});
     fields.if_set("keep_level_1", plan.keep_level_1);
+    fields.if_set("emulated_node", plan.emulated_node);
     if (fields.has("limits", plan.limits.has_value())) {
         map_limits(fields.object("limits"), plan.limits ? *plan.limits : plan.limits.emplace());
     }

@@ -131,7 +131,7 @@ void materialise_faults(Plan& plan, Tier tier, FaultLayout layout) {
     parameters.reboot_after_errors = tier == Tier::processes;
     plan.recovery_bound = std::max(plan.recovery_bound, time_to_get_over_faults(plan));
     // Earlier releases do not survive them.
-    parameters.mistakes = plan.has(Ability::own_raft) && !upgrades;
+    parameters.mistakes = plan.has(Ability::own_raft) && !upgrades && !plan.has(Ability::emulation);
     // Any declaration changes how ramps are drawn, so the emulator's count only where needed.
     const bool stalls = std::ranges::count(names, "stall") > 0;
     parameters.declared = stalls ? plan.declared_faults() : plan.host_faults;

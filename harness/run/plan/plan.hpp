@@ -193,6 +193,9 @@ struct Plan {
     std::optional<NodeLimits> limits;  ///< Nothing: as the nodes have them by themselves.
     /// Real nodes stay with what the first release knows, unless the plan needs more.
     bool keep_level_1 = false;
+    /// The simulator runs this whole program of raft-node in the emulator, instead of its core:
+    /// `own_node`, or the path of another build.
+    std::string emulated_node;
     bool swarm = false;  ///< All but the bug was drawn from the seed, by swarm_plan.
     std::string bug;     ///< Zoo slug given to the nodes; empty = none.
     std::vector<std::string>
@@ -421,5 +424,8 @@ void materialise_faults(Plan& plan,
 
 /// Throws Failure with `file: field: problem`.
 [[nodiscard]] Plan plan_from_json(const std::string& text, const std::string& name);
+
+/// Names the raft-node beside Squall's program.
+inline constexpr const char* own_node = "raft-node";
 
 }  // namespace squall::harness

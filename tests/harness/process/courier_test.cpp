@@ -8,6 +8,7 @@
 
 #include "fake_node.hpp"
 #include "harness/drivers/process/socket/status_poller.hpp"
+#include "harness/systems/raft_node.hpp"
 #include "support.hpp"
 
 namespace squall::harness::process::test {
@@ -50,11 +51,11 @@ class Carrying : public ::testing::Test {
     std::map<OpId, Answer> answers;
     FakeNode node{io, subnet.client(1)};
     AnswerLog strays;
-    Courier courier{io,
-                    *systems::find_system("raft-node")->over_sockets(),
-                    {{1, subnet.client(1)}, {2, subnet.client(2)}},
-                    strays,
-                    [this](OpId op, const Answer& answer) { answers[op] = answer; }};
+    Courier courier{
+        socket_access(io, systems::raft_node(), {{1, subnet.client(1)}, {2, subnet.client(2)}}),
+        systems::raft_node(),
+        strays,
+        [this](OpId op, const Answer& answer) { answers[op] = answer; }};
 };
 
 }  // namespace
@@ -197,14 +198,14 @@ TEST_F(Carrying, StatusTellsWhoLeadsAndWhoIsSilent) {
         response.json = R"({"role":"leader","term":3,"leader":1})";
         return std::optional(response);
     };
-    StatusPoller poller(io,
-                        *systems::find_system("raft-node")->over_sockets(),
-                        {{1, subnet.client(1)}, {2, subnet.client(2)}},
-                        strays,
-                        [&](const Observed& observed) {
-                            seen[observed.node] = observed;
-                            ++observations;
-                        });
+    StatusPoller poller(
+        socket_access(io, systems::raft_node(), {{1, subnet.client(1)}, {2, subnet.client(2)}}),
+        systems::raft_node(),
+        strays,
+        [&](const Observed& observed) {
+            seen[observed.node] = observed;
+            ++observations;
+        });
 
     poller.start();
     EXPECT_TRUE(until([&] { return seen.size() == 2; }));

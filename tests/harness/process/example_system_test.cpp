@@ -112,10 +112,10 @@ TEST(ExampleSystem, IsOneClassAndClientsCanTalkToIt) {
     const LineSystem system;
     std::map<OpId, Answer> answers;
     AnswerLog strays;
-    Courier courier(
-        io, system, {{1, subnet.client(1)}}, strays, [&](OpId op, const Answer& answer) {
-            answers[op] = answer;
-        });
+    Courier courier(socket_access(io, system, {{1, subnet.client(1)}}),
+                    system,
+                    strays,
+                    [&](OpId op, const Answer& answer) { answers[op] = answer; });
 
     courier.invoke({.op = 1, .client = 7, .node = 1, .request = {"write", "k", 42}});
     ASSERT_TRUE(run_until(io, [&] { return answers.contains(1); }));

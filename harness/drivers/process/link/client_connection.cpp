@@ -9,6 +9,8 @@
 #include <boost/asio/ip/tcp.hpp>
 #include <boost/asio/write.hpp>
 
+#include "harness/support/os/timer.hpp"
+
 namespace squall::harness::process {
 
 namespace {
@@ -100,16 +102,8 @@ class SocketConnection : public ClientConnection,
     /// False when the node talks nonsense.
     bool take_messages() {
         std::string_view rest(received_.data(), received_bytes_);
-        while (!closed_) {
-            const systems::Decoded decoded = system_.decode(rest);
-            if (decoded.malformed) {
-                return false;
-            }
-            if (!decoded.message) {
-                break;
-            }
-            rest.remove_prefix(decoded.consumed);
-            events_.received(*decoded.message);
+        if (!process::take_messages(system_, rest, events_, closed_)) {
+            return false;
         }
         std::memmove(received_.data(), rest.data(), rest.size());
         received_bytes_ = rest.size();
@@ -130,14 +124,38 @@ class SocketConnection : public ClientConnection,
 
 }  // namespace
 
-std::shared_ptr<ClientConnection> open_connection(asio::io_context& io,
-                                                  const systems::SocketSystem& system,
-                                                  history::NodeId node,
-                                                  const Endpoint& endpoint,
-                                                  ClientConnection::Events events) {
-    auto connection = std::make_shared<SocketConnection>(io, system, std::move(events));
-    connection->start(node, endpoint);
-    return connection;
+NodeAccess socket_access(asio::io_context& io,
+                         const systems::SocketSystem& system,
+                         const std::map<NodeId, Endpoint>& nodes) {
+    return {.nodes = static_cast<NodeId>(nodes.size()),
+            .dial =
+                [&io, &system, nodes](NodeId node, ClientConnection::Events events) {
+                    auto connection =
+                        std::make_shared<SocketConnection>(io, system, std::move(events));
+                    connection->start(node, nodes.at(node));
+                    return connection;
+                },
+            .now = []() -> Time { return std::chrono::steady_clock::now().time_since_epoch(); },
+            .call_later =
+                [&io](Duration delay, std::function<void()> callback) {
+                    const auto timer = std::make_shared<asio::steady_timer>(io);
+                    os::call_after(*timer, delay, [timer, call = std::move(callback)] { call(); });
+                }};
+}
+
+bool take_messages(const systems::SocketSystem& system,
+                   std::string_view& bytes,
+                   const ClientConnection::Events& events,
+                   const bool& closed) {
+    while (!closed) {
+        const systems::Decoded decoded = system.decode(bytes);
+        if (decoded.malformed || !decoded.message) {
+            return !decoded.malformed;
+        }
+        bytes.remove_prefix(decoded.consumed);
+        events.received(*decoded.message);
+    }
+    return true;
 }
 
 }  // namespace squall::harness::process

@@ -4,6 +4,7 @@
 #pragma once
 
 #include <functional>
+#include <map>
 #include <memory>
 #include <string>
 
@@ -33,11 +34,26 @@ class ClientConnection {
     virtual void close() = 0;
 };
 
-/// Dials. Returns at once; events come from the io_context, never from within a call.
-[[nodiscard]] std::shared_ptr<ClientConnection> open_connection(boost::asio::io_context& io,
-                                                                const systems::SocketSystem& system,
-                                                                history::NodeId node,
-                                                                const Endpoint& endpoint,
-                                                                ClientConnection::Events events);
+/// How clients reach the nodes 1 to `nodes` and the time, on real processes or in the simulator.
+/// Events and callbacks never come from within a call.
+struct NodeAccess {
+    NodeId nodes = 0;
+    std::function<std::shared_ptr<ClientConnection>(NodeId, ClientConnection::Events)> dial;
+    std::function<Time()> now;
+    /// The call cannot be cancelled.
+    std::function<void(Duration, std::function<void()>)> call_later;
+};
+
+/// Both references must outlive the result and its connections.
+[[nodiscard]] NodeAccess socket_access(boost::asio::io_context& io,
+                                       const systems::SocketSystem& system,
+                                       const std::map<NodeId, Endpoint>& nodes);
+
+/// Hands the complete messages at the front of `bytes` to `events` until `closed` is set, and
+/// removes them from the view. Returns false if one is malformed.
+[[nodiscard]] bool take_messages(const systems::SocketSystem& system,
+                                 std::string_view& bytes,
+                                 const ClientConnection::Events& events,
+                                 const bool& closed);
 
 }  // namespace squall::harness::process

@@ -4,22 +4,18 @@
 
 #include <fmt/format.h>
 
-#include "harness/drivers/process/socket/rule_feed.hpp"
-
 namespace squall::harness::process {
 
-Courier::Courier(boost::asio::io_context& io,
+Courier::Courier(NodeAccess access,
                  const systems::SocketSystem& system,
-                 std::map<NodeId, Endpoint> nodes,
                  AnswerLog& strays,
                  OnAnswer on_answer,
-                 RuleFeed* feed)
-    : io_(io),
+                 OnRead on_read)
+    : access_(std::move(access)),
       system_(system),
-      nodes_(std::move(nodes)),
       strays_(strays),
       on_answer_(std::move(on_answer)),
-      feed_(feed) {}
+      on_read_(std::move(on_read)) {}
 
 Courier::~Courier() {
     for (const auto& [key, line] : connections_) {
@@ -28,8 +24,9 @@ Courier::~Courier() {
 }
 
 void Courier::invoke(const Invocation& invocation) {
-    const auto nodes = static_cast<std::uint32_t>(nodes_.size());
-    const auto entry = open_.emplace(invocation.op, Open{Attempts(invocation, nodes), 0, 0}).first;
+    const auto entry =
+        open_.emplace(invocation.op, Open{Attempts(invocation, access_.nodes), 0, 0, access_.now()})
+            .first;
     by_client_[invocation.client] = invocation.op;
     take(invocation.op, entry->second.attempts.start());
 }
@@ -55,8 +52,7 @@ void Courier::take(OpId op, const Attempts::Step& step) {
     const Answer answer = std::get<Answer>(step);
     const ClientId client = open_.at(op).attempts.invocation().client;
     const Duration timeout = open_.at(op).attempts.invocation().timeout;
-    const bool late =
-        timeout > Duration{} && std::chrono::steady_clock::now() - open_.at(op).since >= timeout;
+    const bool late = timeout > Duration{} && access_.now() - open_.at(op).since >= timeout;
     open_.erase(op);
     by_client_.erase(client);
     if (late || answer.outcome == history::Outcome::info) {
@@ -71,7 +67,7 @@ void Courier::send(OpId op, NodeId node) {
     open.request = next_request_++;
     by_request_[open.request] = op;
     if (is_observed(open)) {
-        feed_->add(NodeObserver::ReadBegan{node, open.request});
+        on_read_(NodeObserver::ReadBegan{node, open.request});
     }
     const Invocation& invocation = open.attempts.invocation();
     connection({invocation.client, node}).send(system_.request(open.request, invocation));
@@ -80,13 +76,13 @@ void Courier::send(OpId op, NodeId node) {
 /// raft-node serves a local read linearizably too, with a read index from its leader.
 bool Courier::is_observed(const Open& open) const {
     const auto& function = open.attempts.invocation().request.function;
-    return feed_ != nullptr && (function == "read" || function == "local-read");
+    return on_read_ && (function == "read" || function == "local-read");
 }
 
 void Courier::end_read(const Open& open, const NodeReply* reply) {
     if (is_observed(open)) {
         const bool served = reply != nullptr && reply->status == NodeReply::Status::ok;
-        feed_->add(NodeObserver::ReadEnded{
+        on_read_(NodeObserver::ReadEnded{
             open.node, open.request, served ? std::optional(reply->position.index) : std::nullopt});
     }
 }
@@ -94,11 +90,8 @@ void Courier::end_read(const Open& open, const NodeReply* reply) {
 ClientConnection& Courier::connection(Key key) {
     auto& connection = connections_[key].connection;
     if (!connection) {
-        connection = open_connection(
-            io_,
-            system_,
+        connection = access_.dial(
             key.second,
-            nodes_.at(key.second),
             {.received = [this, key](const auto& message) { on_received(key, message); },
              .closed = [this, key](bool refused) { on_closed(key, refused); }});
     }

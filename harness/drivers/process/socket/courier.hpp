@@ -4,7 +4,6 @@
 // on its connection is written down and not heard. Judges no outcome itself.
 #pragma once
 
-#include <chrono>
 #include <cstdint>
 #include <functional>
 #include <map>
@@ -13,25 +12,23 @@
 #include <utility>
 
 #include "harness/drivers/process/link/client_connection.hpp"
+#include "harness/drivers/process/socket/node_observer.hpp"
 #include "harness/run/answer_log.hpp"
 #include "harness/run/attempts.hpp"
 
 namespace squall::harness::process {
 
-class RuleFeed;
-
 class Courier {
   public:
     using OnAnswer = std::function<void(OpId, const Answer&)>;
+    using OnRead = std::function<void(NodeObserver::Happened)>;
 
-    /// All references must outlive it. `on_answer` is called from the io_context. `feed`, if any,
-    /// learns of every read.
-    Courier(boost::asio::io_context& io,
+    /// All references must outlive it. `on_read`, if any, learns of every read's begin and end.
+    Courier(NodeAccess access,
             const systems::SocketSystem& system,
-            std::map<NodeId, Endpoint> nodes,
             AnswerLog& strays,
             OnAnswer on_answer,
-            RuleFeed* feed = nullptr);
+            OnRead on_read = nullptr);
     ~Courier();
     Courier(const Courier&) = delete;
     Courier& operator=(const Courier&) = delete;
@@ -44,7 +41,7 @@ class Courier {
         Attempts attempts;
         std::uint64_t request = 0;  ///< Of the latest attempt; an older reply is not heard.
         NodeId node = 0;
-        std::chrono::steady_clock::time_point since = std::chrono::steady_clock::now();
+        Time since{};
     };
 
     using Key = std::pair<ClientId, NodeId>;
@@ -65,12 +62,11 @@ class Courier {
     void disconnect(ClientId client);
     [[nodiscard]] ClientConnection& connection(Key key);
 
-    boost::asio::io_context& io_;
+    NodeAccess access_;
     const systems::SocketSystem& system_;
-    std::map<NodeId, Endpoint> nodes_;
     AnswerLog& strays_;
     OnAnswer on_answer_;
-    RuleFeed* feed_;
+    OnRead on_read_;
     std::uint64_t next_request_ = 1;
     std::unordered_map<OpId, Open> open_;
     std::unordered_map<std::uint64_t, OpId> by_request_;

@@ -15,8 +15,8 @@
 #include <boost/asio/write.hpp>
 #include <fmt/format.h>
 
+#include "harness/drivers/process/socket/peer_frames.hpp"
 #include "harness/drivers/process/socket/rule_feed.hpp"
-#include "harness/run/bytes.hpp"
 #include "harness/run/server_ids.hpp"
 #include "harness/support/failure.hpp"
 #include "harness/support/os/timer.hpp"
@@ -31,8 +31,6 @@ using asio::ip::tcp;
 using Clock = std::chrono::steady_clock;
 using boost::system::error_code;
 
-constexpr std::size_t frame_header_bytes = 8;
-constexpr std::size_t frame_bytes_max = (std::size_t{16} << 20U) + frame_header_bytes;
 constexpr std::size_t read_bytes = std::size_t{64} << 10U;
 /// A node that dials ever again without closing loses its oldest connection.
 constexpr std::size_t connections_max = 16;
@@ -40,10 +38,6 @@ constexpr std::size_t connections_max = 16;
 tcp::endpoint to_asio(const Endpoint& endpoint) {
     return {asio::ip::make_address(endpoint.host), endpoint.port};
 }
-
-constexpr std::size_t hello_bytes = frame_header_bytes + 22;
-constexpr std::size_t hello_from_offset = frame_header_bytes + 14;
-constexpr std::size_t hello_to_offset = hello_from_offset + 4;
 
 struct Sockets {
     tcp::socket dialler;
@@ -60,21 +54,6 @@ RuleFeed::Peer peer_at(tcp::socket& socket, ServerId server, RuleFeed& feed) {
     const RuleFeed::Peer latest = feed.peer(server);
     pollfd state{socket.native_handle(), POLLRDHUP, 0};
     return ::poll(&state, 1, 0) > 0 ? RuleFeed::Peer{server, 0} : latest;
-}
-
-std::uint32_t u32_at(std::string_view bytes, std::size_t offset) {
-    return ByteReader(bytes.substr(offset)).get<std::uint32_t>();
-}
-
-/// The first frame of `bytes`, header included; nothing when it is not complete yet.
-std::string_view first_frame(std::string_view bytes) {
-    if (bytes.size() < frame_header_bytes) {
-        return {};
-    }
-    const std::size_t length = frame_header_bytes + u32_at(bytes, 0);
-    // A length that no node may send is cut short here and closes the connection later.
-    return length <= bytes.size() || length > frame_bytes_max ? bytes.substr(0, length)
-                                                              : std::string_view();
 }
 
 }  // namespace

@@ -144,6 +144,12 @@ void NodeObserver::on(const Started& started) {
     rules_.clock_fault(started.server, faulty_clocks_[node]);
 }
 
+void NodeObserver::on(const Traced& traced) {
+    if (!suspended_) {
+        add_trace(processes_[traced.node], traced.bytes);
+    }
+}
+
 void NodeObserver::on(const LostState& lost) {
     if (const ServerId server = processes_[lost.node].server; server != 0) {
         rules_.lost_state(server);
@@ -182,34 +188,40 @@ void NodeObserver::on(const Suspended& suspended) {
 }
 
 void NodeObserver::read_trace(Process& process) {
-    if (suspended_ || std::exchange(process.trace_is_current, true)) {
+    if (suspended_ || process.trace_file.empty() || std::exchange(process.trace_is_current, true)) {
         return;
     }
     if (!process.trace.is_open()) {
         process.trace.open(process.trace_file, std::ios::binary);
     }
     process.trace.clear();  // The file may have grown.
-    std::string& text = process.partial_line;
     std::array<char, 16384> piece{};
     while (!process.trace.eof()) {
         process.trace.read(piece.data(), piece.size());
-        if (!process.trace.is_open() || process.trace.bad() ||
-            text.size() > checker::max_trace_line_bytes) {
+        if (!process.trace.is_open() || process.trace.bad()) {
             throw checker::Malformed{};
         }
-        const std::size_t searched = text.size();
-        text.append(piece.data(), static_cast<std::size_t>(process.trace.gcount()));
-        std::size_t begin = 0;
-        for (std::size_t end = text.find('\n', searched); end != std::string::npos;
-             end = text.find('\n', begin)) {
-            const std::string_view line = std::string_view(text).substr(begin, end - begin);
-            if (!is_irrelevant(line)) {
-                rules_.traced(trace_record_of(line));
-            }
-            begin = end + 1;
-        }
-        text.erase(0, begin);
+        add_trace(process, {piece.data(), static_cast<std::size_t>(process.trace.gcount())});
     }
+}
+
+void NodeObserver::add_trace(Process& process, std::string_view bytes) {
+    std::string& text = process.partial_line;
+    if (text.size() > checker::max_trace_line_bytes) {
+        throw checker::Malformed{};
+    }
+    const std::size_t searched = text.size();
+    text.append(bytes);
+    std::size_t begin = 0;
+    for (std::size_t end = text.find('\n', searched); end != std::string::npos;
+         end = text.find('\n', begin)) {
+        const std::string_view line = std::string_view(text).substr(begin, end - begin);
+        if (!is_irrelevant(line)) {
+            rules_.traced(trace_record_of(line));
+        }
+        begin = end + 1;
+    }
+    text.erase(0, begin);
 }
 
 std::string_view payload_kind(std::string_view payload) {

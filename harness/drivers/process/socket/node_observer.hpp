@@ -45,9 +45,15 @@ class NodeObserver {
 
     struct Started {
         ServerId server = 0;
-        std::string trace_file;  ///< The process has yet to create it.
+        /// The process has yet to create it. Empty: its trace comes in `Traced` events.
+        std::string trace_file;
         /// False if the previous process created no trace file, whose name may then be used again.
         bool predecessor_traced = false;
+    };
+
+    struct Traced {
+        NodeId node = 0;
+        std::string bytes;
     };
 
     /// Concerns the server that ran on the node last.
@@ -75,8 +81,8 @@ class NodeObserver {
         std::string missing;
     };
 
-    using Happened =
-        std::variant<Sent, Ended, Started, LostState, ClockSet, ReadBegan, ReadEnded, Suspended>;
+    using Happened = std::
+        variant<Sent, Ended, Started, Traced, LostState, ClockSet, ReadBegan, ReadEnded, Suspended>;
 
     struct Event {
         Time at{};  ///< On the monotonic clock.
@@ -106,6 +112,7 @@ class NodeObserver {
     void on(const Sent& sent);
     void on(const Ended& ended);
     void on(const Started& started);
+    void on(const Traced& traced);
     void on(const LostState& lost);
     void on(const ClockSet& clock);
     void on(const ReadBegan& read);
@@ -113,6 +120,7 @@ class NodeObserver {
     void on(const Suspended& suspended);
     /// The process must be known to have created its file.
     void read_trace(Process& process);
+    void add_trace(Process& process, std::string_view bytes);
 
     checker::rules::RuleChecker rules_;
     sim::MessageLog log_{true};

@@ -9,9 +9,9 @@
 #include "harness/drivers/process/socket/careless_machines.hpp"
 #include "harness/drivers/process/socket/courier.hpp"
 #include "harness/drivers/process/socket/link_proxy.hpp"
+#include "harness/drivers/process/socket/member_access.hpp"
 #include "harness/drivers/process/socket/rule_feed.hpp"
 #include "harness/drivers/process/socket/status_poller.hpp"
-#include "harness/run/node_flags.hpp"
 
 namespace squall::harness::process {
 
@@ -44,8 +44,7 @@ class SocketWiring final : public Wiring {
                  const systems::SocketSystem& system,
                  std::string node_binary,
                  News news)
-        : io_(io),
-          plan_(plan),
+        : plan_(plan),
           system_(system),
           node_binary_(std::move(node_binary)),
           subnet_(plan.nodes),
@@ -56,23 +55,22 @@ class SocketWiring final : public Wiring {
                   return std::make_unique<LinkProxy>(
                       thread, routes(subnet_, plan_.nodes), plan_.seed, &feed_, plan_.link_latency);
               }),
-          courier_(io,
+          access_(socket_access(io, system, client_endpoints(subnet_, plan.nodes))),
+          courier_(access_,
                    system,
-                   client_endpoints(subnet_, plan.nodes),
                    strays_,
                    std::move(news.answered),
-                   &feed_),
+                   std::bind_front(&RuleFeed::add, &feed_)),
           operator_(
               plan,
               [this](NodeId node, std::uint32_t address) {
                   return to_string(subnet_.proxy(node, address));
               },
-              [this](NodeId node, const MembersRequest& request) { send(node, request); },
+              std::bind_front(&OperatorConnections::send, &requests_),
               std::move(news.members)),
           observed_(std::move(news.observed)),
-          poller_(io,
+          poller_(access_,
                   system,
-                  client_endpoints(subnet_, plan.nodes),
                   strays_,
                   [this](const auto& observed) {
                       observed_(observed);
@@ -81,45 +79,26 @@ class SocketWiring final : public Wiring {
                       operator_.see(observed);
                   }),
           careless_(io, operator_.mistakes(), std::bind_front(&SocketWiring::stray_command, this)),
-          stray_poller_(io,
+          stray_poller_(socket_access(io, system, client_endpoints(subnet_, plan.nodes, true)),
                         system,
-                        client_endpoints(subnet_, plan.nodes, true),
                         strays_,
                         [this](const Observed& observed) { careless_.see_stray(observed); }) {}
 
-    ~SocketWiring() override {
-        for (const auto& [node, connection] : operator_connections_) {
-            connection->close();
-        }
-    }
-
     [[nodiscard]] os::Command command(NodeId node, const std::string& directory) override {
         directories_[node] = directory;
-        systems::NodeLaunch launch;
-        const MembersBook& book = operator_.book();
-        const NodeIdentity& identity = book.identity(node);
-        launch.node = identity.server;
-        launch.listen_peer = to_string(subnet_.peer(node, identity.address));
-        launch.listen_client = to_string(subnet_.client(node));
-        // Released versions keep the first address that they learn and advertise their listener, so
-        // a joiner is given the founders' addresses too. Otherwise it could bypass the proxy.
-        for (const NodeId founder : founders_of(plan_)) {
-            launch.peers[founder] = book.first_address(founder);
-        }
-        launch.peers.erase(node);
-        launch.peers[identity.server] = book.address(node);
-        launch.data_directory = directory + "/data";
-        launch.trace_directory = trace_directory(node);
-        if (identity.joins) {
-            for (NodeId other = 1; other <= plan_.nodes; ++other) {
-                if (other != node) {
-                    launch.join.push_back(to_string(subnet_.client(other)));
-                }
-            }
-        }
+        const systems::NodeLaunch places{
+            .listen_peer = to_string(subnet_.peer(node, operator_.book().identity(node).address)),
+            .listen_client = {},
+            .peers = {},
+            .data_directory = directory + "/data",
+            .trace_directory = trace_directory(node)};
         return {node_binary_,
-                with_process_flags(system_.arguments(with_flags(plan_, identity.flags), launch),
-                                   identity.flags),
+                member_arguments(plan_,
+                                 system_,
+                                 operator_.book(),
+                                 node,
+                                 places,
+                                 [this](NodeId each) { return to_string(subnet_.client(each)); }),
                 directory + "/log"};
     }
 
@@ -278,21 +257,6 @@ class SocketWiring final : public Wiring {
         return {node_binary_, system_.arguments(plan_, launch), directory + "/log"};
     }
 
-    void send(NodeId node, const MembersRequest& request) {
-        auto& connection = operator_connections_[node];
-        if (!connection) {
-            connection = open_connection(
-                io_,
-                system_,
-                node,
-                subnet_.client(node),
-                {.received = [](const systems::FromNode&) {},
-                 .closed = [this, node](bool) { operator_connections_.erase(node); }});
-        }
-        connection->send(system_.members_request(next_request_++, request));
-    }
-
-    boost::asio::io_context& io_;
     const Plan& plan_;
     const systems::SocketSystem& system_;
     std::string node_binary_;
@@ -303,10 +267,10 @@ class SocketWiring final : public Wiring {
     LinkThread links_;
     std::map<NodeId, std::string> directories_;
     AnswerLog strays_;
+    NodeAccess access_;
     Courier courier_;
+    OperatorConnections requests_{access_, system_};
     MembersOperator operator_;
-    std::map<NodeId, std::shared_ptr<ClientConnection>> operator_connections_;
-    std::uint64_t next_request_ = 1;
     std::function<void(const Observed&)> observed_;
     StatusPoller poller_;
     CarelessMachines careless_;

@@ -1,17 +1,14 @@
 #include "harness/drivers/process/socket/status_poller.hpp"
 
 #include <algorithm>
+#include <chrono>
 #include <utility>
 
-#include <boost/asio/io_context.hpp>
 #include <fmt/format.h>
 
 namespace squall::harness::process {
 
 namespace {
-
-namespace asio = boost::asio;
-using Clock = std::chrono::steady_clock;
 
 constexpr auto poll_interval = std::chrono::milliseconds(100);
 constexpr auto interval_without_leader = std::chrono::milliseconds(50);
@@ -19,14 +16,16 @@ constexpr auto answer_owed_within = std::chrono::milliseconds(300);
 
 }  // namespace
 
-StatusPoller::StatusPoller(asio::io_context& io,
+StatusPoller::StatusPoller(NodeAccess access,
                            const systems::SocketSystem& system,
-                           const std::map<NodeId, Endpoint>& nodes,
                            AnswerLog& strays,
                            OnObserved on_observed)
-    : io_(io), system_(system), strays_(strays), on_observed_(std::move(on_observed)), timer_(io) {
-    for (const auto& [node, endpoint] : nodes) {
-        asked_.emplace(node, Asked{endpoint});
+    : access_(std::move(access)),
+      system_(system),
+      strays_(strays),
+      on_observed_(std::move(on_observed)) {
+    for (NodeId node = 1; node <= access_.nodes; ++node) {
+        asked_.emplace(node, Asked{});
     }
 }
 
@@ -34,12 +33,15 @@ void StatusPoller::ask_all() {
     for (auto& [node, asked] : asked_) {
         ask(node, asked);
     }
-    os::call_after(
-        timer_, leader_known() ? poll_interval : interval_without_leader, [this] { ask_all(); });
+    access_.call_later(leader_known() ? poll_interval : interval_without_leader,
+                       [weak = std::weak_ptr(self_)] {
+                           if (const auto self = weak.lock()) {
+                               (*self)->ask_all();
+                           }
+                       });
 }
 
 StatusPoller::~StatusPoller() {
-    timer_.cancel();
     for (auto& [node, asked] : asked_) {
         if (asked.connection) {
             asked.connection->close();
@@ -55,22 +57,19 @@ bool StatusPoller::leader_known() const {
 void StatusPoller::ask(NodeId node, Asked& asked) {
     if (asked.request != 0) {
         // It still may answer, as a paused node does when it goes on: the question stays open.
-        if (Clock::now() - asked.since > answer_owed_within) {
+        if (access_.now() - asked.since > answer_owed_within) {
             silent(node, asked);
         }
         return;
     }
     if (!asked.connection) {
-        asked.connection = open_connection(
-            io_,
-            system_,
+        asked.connection = access_.dial(
             node,
-            asked.endpoint,
             {.received = [this, node](const auto& message) { on_message(node, message); },
              .closed = [this, node](bool) { on_closed(node); }});
     }
     asked.request = next_request_++;
-    asked.since = Clock::now();
+    asked.since = access_.now();
     asked.connection->send(system_.status_request(asked.request));
 }
 

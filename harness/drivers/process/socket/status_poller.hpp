@@ -2,14 +2,12 @@
 // does not answer. Never blocks, and never has more than one question open at a node.
 #pragma once
 
-#include <chrono>
 #include <functional>
 #include <map>
 #include <memory>
 
 #include "harness/drivers/process/link/client_connection.hpp"
 #include "harness/run/answer_log.hpp"
-#include "harness/support/os/timer.hpp"
 
 namespace squall::harness::process {
 
@@ -18,11 +16,10 @@ class StatusPoller {
     using OnObserved = std::function<void(const Observed&)>;
 
     /// All references must outlive it, `strays` as well: answers that it had not asked for.
-    /// `on_observed` is called from the io_context, about ten times
+    /// `on_observed` is called about ten times
     /// a second and node, twenty while no leader is known.
-    StatusPoller(boost::asio::io_context& io,
+    StatusPoller(NodeAccess access,
                  const systems::SocketSystem& system,
-                 const std::map<NodeId, Endpoint>& nodes,
                  AnswerLog& strays,
                  OnObserved on_observed);
     ~StatusPoller();
@@ -33,10 +30,9 @@ class StatusPoller {
 
   private:
     struct Asked {
-        Endpoint endpoint;
         std::shared_ptr<ClientConnection> connection;
         std::uint64_t request = 0;  ///< Open question; 0: none.
-        std::chrono::steady_clock::time_point since{};
+        Time since{};
         bool leads = false;
     };
 
@@ -47,11 +43,12 @@ class StatusPoller {
     void on_closed(NodeId node);
     void silent(NodeId node, Asked& asked);
 
-    boost::asio::io_context& io_;
+    NodeAccess access_;
     const systems::SocketSystem& system_;
     AnswerLog& strays_;
     OnObserved on_observed_;
-    boost::asio::steady_timer timer_;
+    /// Expires with the poller, whose timer cannot be cancelled.
+    std::shared_ptr<StatusPoller*> self_ = std::make_shared<StatusPoller*>(this);
     std::map<NodeId, Asked> asked_;
     std::uint64_t next_request_ = 1;
 };

@@ -34,8 +34,9 @@ void confirm(CompareSession& session,
              const Plan& plan,
              const PairResults& pair) {
     const bool exact = sides.patch.deterministic();
-    const ConfirmationLimits limits = limits_of(
-        exact, kind_of(check) == FindingKind::service, exact && plan.has(Ability::program));
+    const ConfirmationLimits limits = limits_of(exact,
+                                                kind_of(check) == FindingKind::service,
+                                                exact && plan.starts_programs(Tier::simulation));
     Confirmation found{.check = check,
                        .tier = exact ? Tier::simulation : Tier::processes,
                        .alpha_around = session.found.decider.alpha_of_next_around()};

@@ -35,11 +35,11 @@ using Clock = CompareSession::Clock;
 
 // Of the budget, for real processes: usually, and if the simulator runs none of the changed code.
 constexpr double real_share_usual = 0.2;
-constexpr double real_share_not_simulated = 0.9;
+constexpr double real_share_not_simulated = 0.96;
 // The same for the whole programs of Squall's own Raft in the emulator, if the patch changes code
 // outside the core. It comes out of the larger share.
 constexpr double emulated_share_usual = 0.2;
-constexpr double emulated_share_not_simulated = 0.4;
+constexpr double emulated_share_not_simulated = 0.5;
 constexpr double emulated_share_alone = 0.9;
 /// Of the time for simulations, before real processes get theirs.
 constexpr double first_share = 0.5;
@@ -137,10 +137,20 @@ class Comparing {
                experiment::this_machine().obstacle_to_emulation(sides_.base.node).empty();
     }
 
+    [[nodiscard]] RealPlans own_plans(Tier tier) const {
+        return {options_,
+                session_,
+                sides_,
+                std::min(node_version(sides_.real_base.node_binary),
+                         node_version(sides_.real_patch.node_binary)),
+                tier};
+    }
+
     /// These pairs have no counters, so they can convict a patch, but a pass needs real processes.
     void emulate_own_raft(Clock::time_point end) {
         const ComparedSides whole = sides_.in_emulator();
-        EmulatedPlans plans(options_, session_, sides_);
+        const RealPlans of_programs = own_plans(Tier::simulation);
+        EmulatedPlans plans(of_programs, session_, sides_);
         SimulatedPairs pairs(session_, whole, options_.jobs, [&plans](std::uint64_t seed) {
             return with_fixed_times(plans.next(seed));
         });
@@ -166,9 +176,9 @@ class Comparing {
             std::ranges::count(sides_.api_programs,
                                plan.program.front().substr(plan.program.front().rfind('/') + 1)) >
                 0;
-        const bool whole = own_raft() && plan.has(Ability::emulation) &&
-                           (of_api || plan.program.front().ends_with("/raft-node"));
-        if (whole && (options_.tier == "sim" || !of_api)) {
+        const bool whole =
+            own_raft() && plan.has(Ability::emulation) && (of_api || plan.has(Ability::own_raft));
+        if (whole && (options_.tier == "sim" || (!of_api && options_.simulates()))) {
             const ComparedSides programs = sides_.in_emulator();
             SimulatedPairs(session_, programs, options_.jobs, nullptr).go_once(plan);
             return;
@@ -301,11 +311,7 @@ class Comparing {
             described_processes(end, planner->request());
             return;
         }
-        const RealPlans plans(options_,
-                              session_,
-                              sides_,
-                              std::min(node_version(sides_.real_base.node_binary),
-                                       node_version(sides_.real_patch.node_binary)));
+        const RealPlans plans = own_plans(Tier::processes);
         RealPairs pairs(session_, {base_, patch_}, plans, pace(end, plans));
         pairs.go(end, [this](std::uint64_t number) {
             const compare::Comparison& found = session_.found;

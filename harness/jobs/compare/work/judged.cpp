@@ -153,8 +153,9 @@ JudgedPair simulate_pair(campaign::Executor& base,
     outcome.reached = coverage.reached;
     const compare::Measured measured = patch_run.measured;
     // A run that may be stored must name the base's program.
+    const bool alone = outcome.base_run == BaseRun::none;
     if (patch_run.trial.results().verdict == RunVerdict::valid &&
-        base.repeats(plan, patch_run.trial)) {
+        (alone || base.repeats(plan, patch_run.trial))) {
         outcome.identical = true;
         outcome.base = outcome.patch = compare::outcome_of(patch_run.trial.results());
         return {std::move(outcome),
@@ -164,6 +165,7 @@ JudgedPair simulate_pair(campaign::Executor& base,
                 measured,
                 std::move(coverage)};
     }
+    outcome.base_run = alone ? BaseRun::after_patch : outcome.base_run;
     JudgedRun base_run = run_on_host(base, plan);
     outcome.identical = base_run.trial.simulation()->digest == patch_run.trial.simulation()->digest;
     outcome.base = compare::outcome_of(base_run.trial.results());

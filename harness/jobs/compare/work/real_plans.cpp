@@ -1,5 +1,7 @@
 #include "harness/jobs/compare/work/real_plans.hpp"
 
+#include <filesystem>
+
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
@@ -33,15 +35,17 @@ NodeVersion node_version(const std::string& program) {
 RealPlans::RealPlans(const CompareOptions& options,
                      const CompareSession& session,
                      const ComparedSides& sides,
-                     NodeVersion version)
+                     NodeVersion version,
+                     Tier tier)
     : version_(version), prefers_disks_(needs_disk_faults(session.found.changes)) {
     const systems::Machine& machine = experiment::this_machine();
     const auto add = [&](const std::string& name, request::Request asked) {
+        asked.tier = tier;
         asked.add(options.plan);  // It has at most --ignore-check.
         if (auto classes = session.fault_classes) {
             // The classes may have been validated only for the simulator.
             const Plan plan = request::describe(asked, machine);
-            const systems::Profile profile(plan, Tier::processes, machine);
+            const systems::Profile profile(plan, tier, machine);
             std::erase_if(*classes,
                           [&](const std::string& each) { return !profile.is_possible(each); });
             asked.add("faults",
@@ -50,14 +54,17 @@ RealPlans::RealPlans(const CompareOptions& options,
         // The first plan may probe the machine, which threads must not do.
         static_cast<void>(planners_.try_emplace(name, asked, machine).first->second.searched(0));
     };
-    add(node_profile, {});
+    const bool emulated = tier == Tier::simulation;
+    add(node_profile, emulated ? request::Request().add("emulate", "") : request::Request());
     for (const std::string& program : sides.api_programs) {
         add(program,
             request::Request()
+                .add("system", "maelstrom")
                 .add("bin", sides.base.examples.at(program))
                 .add("workload", program == "election_service" ? "election" : "lin-kv")
                 .add("election-timeout", "0.6")
-                .add("faults", "partition,kill,power"));
+                .add("faults",
+                     emulated ? "partition,kill,pause,power,disk,stall" : "partition,kill,power"));
     }
 }
 
@@ -71,53 +78,34 @@ Plan RealPlans::operator()(const std::string& profile, std::uint64_t seed) const
                                                   : plan;
 }
 
-EmulatedPlans::EmulatedPlans(const CompareOptions& options,
+EmulatedPlans::EmulatedPlans(const RealPlans& plans,
                              const CompareSession& session,
-                             const ComparedSides& sides) {
-    const systems::Machine& machine = experiment::this_machine();
-    const auto add = [&](request::Request asked) {
-        asked.tier = Tier::simulation;
-        asked.searches = true;
-        asked.add(options.plan).add("nodes", "3");
-        std::vector<std::string> classes = session.fault_classes.value_or(
-            std::vector<std::string>{"partition", "kill", "pause", "power", "disk", "stall"});
-        const Plan plan = request::describe(asked, machine);
-        const systems::Profile profile(plan, Tier::simulation, machine);
-        std::erase_if(classes, [&](const std::string& each) { return !profile.is_possible(each); });
-        asked.add("faults", classes.empty() ? "none" : fmt::format("{}", fmt::join(classes, ",")));
-        planners_.emplace_back(asked, machine);
-    };
-    for (const std::string& program : sides.api_programs) {
-        add(request::Request()
-                .add("system", "maelstrom")
-                .add("bin", sides.base.examples.at(program))
-                .add("workload", program == "election_service" ? "election" : "lin-kv")
-                .add("election-timeout", "0.6"));
-    }
-    if (changes_node_program(session.found.changes) || planners_.empty()) {
+                             const ComparedSides& sides)
+    : plans_(plans), profiles_(sides.api_programs) {
+    if (changes_node_program(session.found.changes) || profiles_.empty()) {
         // It gets as many plans as the examples together.
-        for (std::size_t left = std::max<std::size_t>(planners_.size(), 1); left > 0; --left) {
-            add(request::Request().add("system", "raft-node-service"));
-        }
+        profiles_.insert(
+            profiles_.begin(), std::max<std::size_t>(profiles_.size(), 1), node_profile);
     }
 }
 
 Plan EmulatedPlans::next(std::uint64_t seed) {
     std::unique_lock lock(mutex_);
-    const std::size_t index = !preferred_.empty() && ++turns_ % 4 != 0
-                                  ? preferred_[history::mix(seed) % preferred_.size()]
-                                  : general_turns_++ % planners_.size();
+    const std::string profile = !preferred_.empty() && ++turns_ % 4 != 0
+                                    ? preferred_[history::mix(seed) % preferred_.size()]
+                                    : profiles_[general_turns_++ % profiles_.size()];
     lock.unlock();
-    return planners_[index].searched(seed);
+    return plans_(profile, seed);
 }
 
 void EmulatedPlans::prefer(const Plan& plan) {
+    const std::string profile =
+        plan.program.empty() ? node_profile
+                             : std::filesystem::path(plan.program.front()).filename().string();
     const std::scoped_lock lock(mutex_);
-    for (std::size_t index = 0; index < planners_.size(); ++index) {
-        if (planners_[index].common().program.front() == plan.program.front() &&
-            std::ranges::count(preferred_, index) == 0) {
-            preferred_.push_back(index);
-        }
+    if (std::ranges::count(profiles_, profile) > 0 &&
+        std::ranges::count(preferred_, profile) == 0) {
+        preferred_.push_back(profile);
     }
 }
 

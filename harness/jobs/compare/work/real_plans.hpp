@@ -1,4 +1,5 @@
-// The search's plans for real pairs of Squall's own Raft, limited to the features of both sides.
+// The search's plans for real and emulated pairs of Squall's own Raft, limited to the features of
+// both sides.
 #pragma once
 
 #include <cstdint>
@@ -28,7 +29,8 @@ class RealPlans {
     RealPlans(const CompareOptions& options,
               const CompareSession& session,
               const ComparedSides& sides,
-              NodeVersion version);
+              NodeVersion version,
+              Tier tier);
 
     /// Allows concurrent calls.
     [[nodiscard]] Plan operator()(const std::string& profile, std::uint64_t seed) const;
@@ -39,10 +41,11 @@ class RealPlans {
     std::map<std::string, request::Planner> planners_;
 };
 
-/// The search's plans for raft-node as a service and for the API's examples, in the emulator.
+/// Chooses the program for each emulated pair.
 class EmulatedPlans {
   public:
-    EmulatedPlans(const CompareOptions& options,
+    /// `plans` must outlive it.
+    EmulatedPlans(const RealPlans& plans,
                   const CompareSession& session,
                   const ComparedSides& sides);
 
@@ -52,9 +55,10 @@ class EmulatedPlans {
     void prefer(const Plan& plan);
 
   private:
-    std::vector<request::Planner> planners_;
+    const RealPlans& plans_;
+    std::vector<std::string> profiles_;  ///< Repeated entries get more turns.
     std::mutex mutex_;
-    std::vector<std::size_t> preferred_;
+    std::vector<std::string> preferred_;
     std::size_t turns_ = 0;
     std::size_t general_turns_ = 0;
 };

@@ -108,9 +108,6 @@ ComparedSides build_sides(const CompareOptions& options,
     start_coverage(std::move(sites), sides, session);
     sides.real_base = {.node_binary = sides.base.node, .program_paths = sides.base.examples};
     sides.real_patch = {.node_binary = sides.patch.node, .program_paths = sides.patch.examples};
-    // The definition raft-node-service names it so.
-    sides.real_base.program_paths["raft-node"] = sides.base.node;
-    sides.real_patch.program_paths["raft-node"] = sides.patch.node;
     sides.api_programs = examples;
     std::erase_if(sides.api_programs, [&](const std::string& name) {
         return !sides.base.examples.contains(name) || !sides.patch.examples.contains(name);

@@ -225,9 +225,16 @@ SimulatedPairs::Tried SimulatedPairs::try_pair(campaign::Executor& base,
                                                std::uint64_t number) const {
     if (!search_) {
         const std::uint64_t seed = session_.seed_of(ComparePhase::general, number);
+        // The emulated pairs of our own Raft only look for failures of the patch, once the first
+        // ones have shown which programs it changes.
+        constexpr std::uint64_t first_pairs = 16;
+        constexpr std::uint64_t base_every = 4;
+        const bool planned = sides_.planner || number < first_pairs || number % base_every == 0;
         return {run_pair(base,
                          patch,
-                         {.profile = sides_.planner ? described_profile : "emulated", .seed = seed},
+                         {.profile = sides_.planner ? described_profile : "emulated",
+                          .seed = seed,
+                          .base_run = planned ? BaseRun::planned : BaseRun::none},
                          described_(seed)),
                 {}};
     }
@@ -320,7 +327,7 @@ void SimulatedPairs::keep(JudgedPair& pair, bool patch) {
         return;
     }
     KeptFailure& failure = session_.found.failures.back();
-    if (pair.plan.has(Ability::program) && trial.verdict() == TrialVerdict::failed) {
+    if (pair.plan.starts_programs(Tier::simulation) && trial.verdict() == TrialVerdict::failed) {
         // Only stored failures are worth complete logs and the determinism check.
         campaign::Trial again = start(patch)->run(pair.plan, {.traces = true});
         note_obstacles(again.results(), patch);
