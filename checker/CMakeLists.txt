@@ -82,6 +82,7 @@ squall_library(
           trace/elections.cpp
           trace/invariant.cpp
           trace/load.cpp
+          trace/kept_entries.cpp
           trace/logs.cpp
           trace/majority.cpp
           trace/quorums.cpp

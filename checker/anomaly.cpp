@@ -66,6 +66,7 @@ constexpr std::array anomaly_rows{
     Row{Anomaly::non_atomic, "non-atomic", "non-atomic access to several keys"},
     Row{Anomaly::forgot_led_term, "forgot-led-term", "a leader forgot its term"},
     Row{Anomaly::behind_while_idle, "behind-while-idle", "a node stays behind in an idle cluster"},
+    Row{Anomaly::lost_durable_entries, "lost-durable-entries", "a restart lost durable entries"},
 };
 
 const Row& row_of(Anomaly anomaly) {
@@ -100,7 +101,8 @@ std::span<const Anomaly> invariant_cases() {
                                       Anomaly::learner_campaigned,
                                       Anomaly::led_without_quorum,
                                       Anomaly::impossible_term,
-                                      Anomaly::forgot_led_term};
+                                      Anomaly::forgot_led_term,
+                                      Anomaly::lost_durable_entries};
     return cases;
 }
 

@@ -52,6 +52,8 @@ enum class Anomaly : std::uint8_t {
     forgot_led_term,
     // Replication without new writes.
     behind_while_idle,
+    // What a restart must keep.
+    lost_durable_entries,
 };
 
 /// "stale-read": for files.

@@ -5,6 +5,7 @@
 #include "checker/trace/configurations.hpp"
 #include "checker/trace/elections.hpp"
 #include "checker/trace/invariant.hpp"
+#include "checker/trace/kept_entries.hpp"
 #include "checker/trace/logs.hpp"
 #include "checker/trace/quorums.hpp"
 #include "checker/trace/reigns.hpp"
@@ -21,6 +22,8 @@ class TraceChecker::Impl {
         : quorums_(order), truncations_(order), configurations_(order), certificate_(order) {}
 
     void require_strict_conventions() { strict_ = true; }
+
+    void require_intact_disks() { intact_ = true; }
 
     void allow(const Variants& variants) {
         variants_ = variants;
@@ -48,6 +51,9 @@ class TraceChecker::Impl {
             life.strict = strict_;
         }
         std::visit([&](const auto& body) { handle(record, life, body); }, record.body);
+        if (intact_) {
+            kept_.add(record, certificate_.invariant());
+        }
         return holds();
     }
 
@@ -236,6 +242,7 @@ class TraceChecker::Impl {
     }
 
     bool strict_ = false;
+    bool intact_ = false;
     Variants variants_;
     bool traces_init_ = false;  ///< The traces that Squall derives from logs have no `init`.
     std::map<NodeId, TracedLife> lives_;
@@ -247,6 +254,7 @@ class TraceChecker::Impl {
     Truncations truncations_;
     Configurations configurations_;
     CommitCertificate certificate_;
+    KeptEntries kept_;
     AppliedHash hashes_;
     MonotoneIndices monotone_;
     LeaderCompleteness completeness_;
@@ -263,6 +271,10 @@ TraceChecker& TraceChecker::operator=(TraceChecker&&) noexcept = default;
 
 void TraceChecker::require_strict_conventions() {
     impl_->require_strict_conventions();
+}
+
+void TraceChecker::require_intact_disks() {
+    impl_->require_intact_disks();
 }
 
 void TraceChecker::allow(const Variants& variants) {

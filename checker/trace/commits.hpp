@@ -51,6 +51,9 @@ class CommitCertificate {
 
     void ignore(Anomaly anomaly) { invariant_.ignore(anomaly); }
 
+    /// KeptEntries reports here, because it finds an overstated durable index too.
+    [[nodiscard]] TraceInvariant& invariant() { return invariant_; }
+
     /// But for those.
     [[nodiscard]] bool holds() const { return invariant_.holds(); }
 

@@ -164,6 +164,10 @@ class TraceChecker {
     /// Other correct Rafts differ in each of these. Call it before `add`.
     void require_strict_conventions();
 
+    /// Also requires a restart to keep the committed entries that the node has traced as durable.
+    /// That holds only if nothing damages the disks. Call it before `add`.
+    void require_intact_disks();
+
     /// Accepts these designs. Call it before `add`.
     void allow(const Variants& variants);
 

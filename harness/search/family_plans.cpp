@@ -128,24 +128,28 @@ void slow_one_disk(Draws& draws, NodeId node, Plan& plan) {
            plan);
 }
 
-/// Writes queue up only if a sync takes longer than the time between two requests. Slow syncs cost
-/// a simulation nothing, whereas more requests do. Each crash may then take back a queued write.
+/// Writes queue up only if a sync takes longer than the time between two requests, and than the
+/// leader's. Slow syncs cost a simulation nothing, whereas more requests do. Each crash of the
+/// slowest node may then take back a queued write.
 void slow_all_disks(Draws& draws, const FeatureSet& possible, Plan& plan) {
-    const Duration delay = draws.share(plan.timing.election_max, 2, 12);
-    plan.rate = std::max(plan.rate, std::ceil(1 / history::to_seconds(delay)));
+    const Duration longest = draws.share(plan.timing.election_max, 5, 20);
+    const NodeId slowest = any_node(draws, plan);
+    plan.rate = std::max(plan.rate, std::ceil(2 / history::to_seconds(longest)));
     nemesis::DiskFault disks;
     for (const NodeId node : every_node(plan)) {
-        disks.rules[node].sync_delay = delay;
+        disks.rules[node].sync_delay = node == slowest ? longest : draws.share(longest, 5, 80);
     }
-    append({.name = "disk",
-            .shape = "slow",
-            .duration = plan.time_limit,
-            .nodes = every_node(plan),
-            .action = std::move(disks),
-            .detail = fmt::format("disk: each sync takes {:.0f} ms longer",
-                                  1000 * history::to_seconds(delay))},
-           plan);
-    crash_slow_node(draws, possible, any_node(draws, plan), plan);
+    append(
+        {.name = "disk",
+         .shape = "slow",
+         .duration = plan.time_limit,
+         .nodes = every_node(plan),
+         .action = std::move(disks),
+         .detail = fmt::format("disk: each sync takes up to {:.0f} ms longer, most of all on n{}",
+                               1000 * history::to_seconds(longest),
+                               slowest)},
+        plan);
+    crash_slow_node(draws, possible, slowest, plan);
 }
 
 /// Clocks of different rates give unequal timeouts to any system, without a setting for that.

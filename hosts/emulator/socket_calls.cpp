@@ -194,6 +194,9 @@ long set_option(int descriptor, int level, int name, const char* value, socklen_
         }
         require_option(level, name);
         socket.options[{level, name}].assign(value, size);
+        if (level == IPPROTO_TCP && name == TCP_USER_TIMEOUT) {
+            socket.announce_patience();
+        }
         return 0L;
     });
 }

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <arpa/inet.h>
 #include <cstring>
+#include <netinet/tcp.h>
 #include <poll.h>
 #include <vector>
 
@@ -61,6 +62,7 @@ void receive_segment(const Segment& segment) {
                                              {host_of(incarnation().name), port("port")},
                                              {host_of(segment.peer), port("from_port")})) {
             accepted->attach(segment.peer, segment.connection);
+            accepted->announce_patience();
         } else {
             send_control(segment.peer, segment.connection, "reset", R"(,"refused":true)");
         }
@@ -204,6 +206,16 @@ void Socket::attach(const std::string& peer, const std::string& connection) {
     connections[connection] = this;
 }
 
+void Socket::announce_patience() const {
+    const auto found = options.find({IPPROTO_TCP, TCP_USER_TIMEOUT});
+    if (found != options.end() && !connection_.empty() && peer_.starts_with('n') &&
+        incarnation().name.starts_with('n')) {
+        unsigned milliseconds = 0;
+        found->second.copy(word_cast<char*>(&milliseconds), sizeof(milliseconds));
+        send_control(peer_, connection_, "patience", number_field("ms", milliseconds));
+    }
+}
+
 long Socket::dial(const Address& address) {
     remote = address;
     input_ended_ = output_ended_ = peer_closed_ = false;
@@ -236,6 +248,7 @@ long Socket::dial(const Address& address) {
                          connection_,
                          "connect",
                          number_field("port", remote.port) + number_field("from_port", local.port));
+            announce_patience();
             state = State::connecting;
             return 0;
         }

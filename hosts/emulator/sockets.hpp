@@ -65,6 +65,8 @@ class Socket final : public Description {
     /// Makes it the end of a connection of the protocol.
     void attach(const std::string& peer, const std::string& connection);
     void hear(Signal signal, std::string_view bytes);
+    /// Tells Squall, which sends the data again, after what time the socket gives it up.
+    void announce_patience() const;
 
     const int family;
     State state = State::fresh;

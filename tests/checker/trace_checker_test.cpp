@@ -195,6 +195,40 @@ TEST(DurableHardState, RecoveringMoreThanWasTracedIsLegal) {
     EXPECT_EQ(cluster.violated(), "");
 }
 
+/// Node 2 has five entries, of which four are durable and three are applied.
+TracedCluster with_kept_entries(bool intact_disks = true) {
+    TracedCluster cluster;
+    if (intact_disks) {
+        cluster.checker().require_intact_disks();
+    }
+    cluster.start(2).add(2, TraceAppend{1, {1, 1, 1, 1, 1}}).add(2, TraceDurable{1, 4});
+    cluster.add(2, TraceCommit{3, 1, {}}).add(2, TraceApply{1, {1, 1, 1}, {1, 2, 3}});
+    return cluster;
+}
+
+TEST(KeptEntries, LosingAnAppliedDurableEntryIsFound) {
+    TracedCluster cluster = with_kept_entries();
+    cluster.start(2, {.last_term = 1, .last_index = 2});
+
+    EXPECT_EQ(cluster.violated(), "commit-certificate");
+    EXPECT_EQ(cluster.check("commit-certificate").anomaly, Anomaly::lost_durable_entries);
+}
+
+TEST(KeptEntries, UnappliedEntriesAndDamagedOrReplacedDisksMayLoseThem) {
+    EXPECT_EQ(with_kept_entries().start(2, {.last_term = 1, .last_index = 3}).violated(), "");
+    EXPECT_EQ(with_kept_entries().start(2, {.replaced = true}).violated(), "");
+    EXPECT_EQ(with_kept_entries(false).start(2).violated(), "");
+}
+
+TEST(KeptEntries, AnEntryThatReplacesADurableOneIsNotDurable) {
+    TracedCluster cluster = with_kept_entries();
+    cluster.add(2, TraceAppend{4, {2}})
+        .add(2, TraceCommit{4, 2, {}})
+        .add(2, TraceApply{4, {2}, {4}});
+
+    EXPECT_EQ(cluster.start(2, {.last_term = 1, .last_index = 3}).violated(), "");
+}
+
 TEST(LogMatching, OneEntryWithTwoPredecessorsIsFound) {
     TracedCluster cluster;
     cluster.start(1).start(2);

@@ -125,7 +125,11 @@ class NodeCluster final : public NetworkedCluster {
     }
 
     void hear(NodeId id, const lockstep::ProgramOutput& output) override {
-        NetworkedCluster::hear(id, output);
+        // A wiped member cannot know that it has forgotten its votes, so the invariants skip its
+        // trace.
+        if (output.trace_file.empty() || !identity(id).wiped) {
+            NetworkedCluster::hear(id, output);
+        }
         if (!output.trace_file.empty()) {
             observe(NodeObserver::Traced{id, output.bytes});
         }

@@ -126,7 +126,7 @@ Connections::Ticket Connections::append(std::uint64_t id,
     Stream& stream = streams_.at(id);
     bytes_ += message.line.size() + message_overhead;
     const auto logged = world_.messages.add(world_.now, log_entry(stream.link(), message, decoded));
-    stream.segments[++numbered_] = {std::move(message), std::move(decoded), logged};
+    stream.segments[++numbered_] = {std::move(message), std::move(decoded), logged, world_.now};
     return {id, numbered_};
 }
 
@@ -179,15 +179,29 @@ void Connections::lose(Ticket ticket, Fate fate) {
     }
 }
 
-void Connections::retransmit(std::uint64_t id) {
+void Connections::set_patience(ServerId from, const std::string& connection, Duration patience) {
+    if (const auto found = dialed_.find(connection); found != dialed_.end()) {
+        const std::uint64_t id = found->second;
+        streams_.at(streams_.at(id).from == from ? id : opposite(id)).patience = patience;
+    }
+}
+
+std::optional<PeerMessage> Connections::retransmit(std::uint64_t id) {
     const auto found = streams_.find(id);
     if (found == streams_.end()) {
-        return;
+        return std::nullopt;
     }
     Stream& stream = found->second;
     stream.timer_set = false;
     if (stream.lost.empty()) {
-        return;
+        return std::nullopt;
+    }
+    if (stream.patience > Duration{} && stream.sender < Sender::silent &&
+        world_.now - stream.segments.at(*stream.lost.begin()).written >= stream.patience) {
+        PeerMessage reset = control(stream.to, stream.from, stream.name, "reset");
+        discard(stream, *stream.lost.begin());
+        abandon(id, Sender::reset);
+        return reset;
     }
     // The first segment probes the link, so that a long outage costs little.
     send({id, stream.lost.extract(stream.lost.begin()).value()});
@@ -196,6 +210,7 @@ void Connections::retransmit(std::uint64_t id) {
             send({id, number});
         }
     }
+    return std::nullopt;
 }
 
 std::vector<Connections::Segment> Connections::arrive(const sim::SegmentArrives& event) {

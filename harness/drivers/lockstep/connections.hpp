@@ -60,6 +60,7 @@ class Connections {
         PeerMessage message;
         dialect::Decoded decoded;
         sim::MessageLog::Id logged = 0;
+        Time written{};
         bool arrived = false;
     };
 
@@ -75,7 +76,13 @@ class Connections {
 
     /// Returns the segments that the receiver can now read, in order.
     [[nodiscard]] std::vector<Segment> arrive(const sim::SegmentArrives& event);
-    void retransmit(std::uint64_t id);
+    /// If the sender's patience has run out, the connection ends, and the result is the reset for
+    /// the sender's own process.
+    [[nodiscard]] std::optional<PeerMessage> retransmit(std::uint64_t id);
+
+    /// The sender gives up data that has not arrived within this time, as with TCP_USER_TIMEOUT.
+    /// Zero means never.
+    void set_patience(ServerId from, const std::string& connection, Duration patience);
 
     /// Peers get a reset: after the written data, or without power only at the next start.
     void node_ended(NodeId node, bool unpowered);
@@ -103,6 +110,7 @@ class Connections {
         std::set<std::uint64_t> lost{};               ///< Those that await a retransmission.
         bool timer_set = false;
         Duration backoff{};
+        Duration patience{};
 
         [[nodiscard]] nemesis::Link link() const { return {node_of(from), node_of(to)}; }
     };

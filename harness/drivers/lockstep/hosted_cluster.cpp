@@ -233,7 +233,11 @@ void HostedCluster::receive(const Unsent& sent) {
 
 void HostedCluster::carry_out(Member& owner, Effect&& effect) {
     HostedNode& node = owner.node;
-    std::visit(Overloaded{[&](PeerMessage& message) { send_to_peer(owner, std::move(message)); },
+    std::visit(Overloaded{[&](PeerMessage& message) {
+                              if (!take_patience(owner, message)) {
+                                  send_to_peer(owner, std::move(message));
+                              }
+                          },
                           [&](ClientResponse& response) { respond(owner, response); },
                           [&](checker::TraceBody& event) { trace(node, std::move(event)); },
                           [&](MembersReport& report) { node.set_members(std::move(report)); },
@@ -321,7 +325,11 @@ void HostedCluster::on(sim::WriteEnds&& event) {
 void HostedCluster::on(sim::HostAlarm&& event) {
     switch (event.kind) {
         case sim::HostAlarm::Kind::retransmission:
-            connections_.retransmit(event.subject);
+            if (std::optional<PeerMessage> reset = connections_.retransmit(event.subject)) {
+                Member& sender = member(node_of(reset->to));
+                sender.node.deliver(std::move(reset->line));
+                advance(sender);
+            }
             break;
         case sim::HostAlarm::Kind::sync:
             advance(member(static_cast<NodeId>(event.subject)));

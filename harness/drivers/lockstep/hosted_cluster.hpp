@@ -136,6 +136,8 @@ class HostedCluster : public sim::VirtualWorld {
     void round_trip();
     void receive(const Unsent& sent);
     void carry_out(Member& owner, Effect&& effect);
+    /// Returns whether the message only tells the emulator's socket option for its connection.
+    [[nodiscard]] bool take_patience(const Member& sender, const PeerMessage& message);
     void enter_link(nemesis::Link link,
                     const PeerMessage& message,
                     const dialect::Decoded& decoded);

@@ -2,6 +2,7 @@
 #include <utility>
 
 #include "harness/drivers/lockstep/hosted_cluster.hpp"
+#include "harness/systems/dialect/body.hpp"
 #include "history/assert.hpp"
 
 namespace squall::harness::lockstep {
@@ -36,6 +37,18 @@ void HostedCluster::transmit(Member& sender,
     send_after_faults(link, kind, [this, link, held = std::move(message), decoded] {
         enter_link(link, held, decoded);
     });
+}
+
+bool HostedCluster::take_patience(const Member& sender, const PeerMessage& message) {
+    if (!session_.offer.emulated || message.connection.empty() || message.type != "patience") {
+        return false;
+    }
+    connections_.set_patience(
+        sender.node.server(),
+        message.connection,
+        std::chrono::milliseconds(
+            dialect::integer_of(dialect::value_at(message.line, "body.ms")).value_or(0)));
+    return true;
 }
 
 void HostedCluster::enter_connection(HostedNode& sender,

@@ -282,6 +282,32 @@ class Services(Case):
         self.assertIn("client program ended", self.squall(3, flags))
 
 
+class OwnNode(Case):
+    FLAGS = "sim --emulate --seed 1 --nodes 3 --time-limit 3 --rate 30 --no-shrink --faults"
+
+    def test_members_change_under_the_rules_and_the_plan_repeats(self):
+        output = self.squall(0, f"{self.FLAGS} member,power")
+        self.assertRegex(output, r"rules +2\d of 32")
+        self.assertRegex(output, r"members changed [1-9]")
+        first = self.read("history.jsonl")
+        self.squall(0, "sim --plan runs/latest/plan.json")
+        self.assertEqual(self.read("history.jsonl"), first)
+
+    def test_a_rule_finds_a_bug_in_the_messages(self):
+        self.assertIn("read-rules", self.squall(1, f"{self.FLAGS} none --bug local-leader-read"))
+
+    def test_tcp_gives_up_only_in_a_long_partition(self):
+        self.squall(0, f"{self.FLAGS} none")
+        plan = json.loads(self.read("plan.json"))
+        for length, broken in [(1000, False), (2000, True)]:
+            plan["faults"] = [{"id": 1, "name": "partition", "shape": "leader", "at_ms": 100, "duration_ms": length}]
+            (self.folder / "cut.json").write_text(json.dumps(plan))
+            self.squall(0, "sim --plan cut.json")
+            inputs = "".join(self.read(f"nodes/{node}/input.jsonl") for node in (1, 2, 3))
+            dials = re.findall(r'"src":"n\d","dest":"n\d","conn":"[^"]*","body":{"type":"connect"', inputs)
+            self.assertEqual(len(dials) > 6, broken)
+
+
 class RealTwin(Case):
     """The same definitions on real processes."""
 

@@ -25,7 +25,9 @@ struct TwoKernels {
             now = events.next_time();
             const sim::Happening event = events.pop();
             if (const auto* alarm = std::get_if<sim::HostAlarm>(&event)) {
-                connections.retransmit(alarm->subject);
+                if (const auto reset = connections.retransmit(alarm->subject)) {
+                    got.at(reset->to) += "timeout ";
+                }
                 continue;
             }
             for (const auto& segment : connections.arrive(std::get<sim::SegmentArrives>(event))) {
@@ -87,6 +89,26 @@ TEST(HostedConnection, ADroppedTypeHoldsUpOnlyItsOwnStream) {
     EXPECT_EQ(net.read(2), "connect ");
     net.harm({});
     EXPECT_EQ(net.read(2), "x y ");
+}
+
+TEST(HostedConnection, ASenderGivesUpOnlyAfterItsPatience) {
+    using std::chrono::seconds;
+    TwoKernels net;
+    net.establish();
+    net.connections.set_patience(1, "a", seconds(5));
+    net.harm({.cut = true});
+    net.write(1, "x");
+    EXPECT_EQ(net.read(1, seconds(4)), "");
+    net.harm({});
+    EXPECT_EQ(net.read(2), "x ");
+
+    net.harm({.cut = true});
+    net.write(1, "y");
+    EXPECT_EQ(net.read(1, seconds(6)), "timeout ");
+    EXPECT_EQ(net.read(2), "");
+    net.harm({});
+    EXPECT_EQ(net.read(2), "reset ");
+    EXPECT_EQ(net.connections.bytes(), 0U);
 }
 
 TEST(HostedConnection, AKillResetsAfterTheDataAndAPowerLossAtTheNextStart) {
