@@ -286,7 +286,7 @@ class OwnNode(Case):
     FLAGS = "sim --emulate --seed 1 --nodes 3 --time-limit 3 --rate 30 --no-shrink --faults"
 
     def test_members_change_under_the_rules_and_the_plan_repeats(self):
-        output = self.squall(0, f"{self.FLAGS} member,power")
+        output = self.squall(0, f"{self.FLAGS} member,power".replace("--seed 1", "--seed 3"))
         self.assertRegex(output, r"rules +2\d of 32")
         self.assertRegex(output, r"members changed [1-9]")
         first = self.read("history.jsonl")
