@@ -4,7 +4,7 @@ import statistics
 import threading
 from pathlib import Path
 
-from measurements.runner import Squall, provide, scratch
+from .runner import Squall, provide, scratch
 
 # Only the first repeat is followed by the determinism check, as in a search.
 REPEATS = 10
