@@ -121,7 +121,7 @@ const FaultClass& corrupt_class() {
     static const Corrupt instance({
         .name = "corrupt",
         .description = "cuts the power, then flips a bit or truncates a file, on a minority of "
-                       "real processes",
+                       "nodes",
         .needs = {.abilities = {Ability::processes, Ability::disks}, .nodes = 3},
         .only_when_asked = true,
     });

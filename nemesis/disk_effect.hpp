@@ -19,6 +19,7 @@ struct DiskCounters {
     std::int64_t bytes_lost = 0;
     std::int64_t directory_changes_lost = 0;
     std::int64_t bits_flipped = 0;
+    std::int64_t files_truncated = 0;
 };
 
 /// Adds the growth of those counters that `rule` can affect. Overlapping faults share a disk.

@@ -56,6 +56,9 @@ std::string support_tags(Abilities needs, ListedNames only_workloads, bool only_
         std::vector<std::string> names;
         for (const systems::System* system : systems::systems()) {
             Abilities abilities = systems::abilities_on(*system, tier);
+            // The emulator takes the faults of real processes, but lacks their checks.
+            abilities.set(Ability::processes,
+                          abilities.has(Ability::processes) && (real || !only_read));
             if (only_read && abilities.has(Ability::namespaces)) {
                 abilities.set(Ability::messages, true);
             }

@@ -95,6 +95,7 @@ campaign::Trial conduct(const RunOptions& options,
     Results& results = trial.results();
     results.plan_given = many.search || options.plan.has("plan");
     results.arguments = many.search ? std::vector<std::string>() : planner.arguments(plan.seed);
+    planner.note_left_out(results.remarks);
     results.node_binary = options.node_binary;
     results.directory = directory;
     results.tested = std::move(system.tested);

@@ -44,7 +44,9 @@ int run(SimOptions options, const CLI::App& command) {
     campaign::Simulator simulator;
     const auto execute = [&](const Plan& plan, const campaign::TrialOptions& wanted) {
         now_simulating(plan.seed);
-        return simulator.run(plan, wanted);
+        campaign::Trial trial = simulator.run(plan, wanted);
+        planner.note_left_out(trial.results().remarks);
+        return trial;
     };
     const campaign::Campaign job{many, planner, seed, simulator, execute, watch_stop_signals};
     if (many.single() || (options.plan.has("plan") && many.repeat == 0)) {

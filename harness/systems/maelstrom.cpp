@@ -35,12 +35,9 @@ class Maelstrom final : public System {
     /// A program declares nothing, so a run finds out whether it responds to `members`.
     void refine(Profile& profile) const override {
         for (const Ability ability : {Ability::members, Ability::transfers}) {
-            const bool real = profile.tier == Tier::processes;
-            profile.abilities.set(ability, real && !profile.machine.first_exit_codes());
+            profile.abilities.set(ability, !profile.machine.first_exit_codes());
             profile.additions.push_back(
-                {ability,
-                 real ? "unset SQUALL_EXIT_CODES=0.1 if the program responds to `members`"
-                      : "only squall run sends a program the request `members`"});
+                {ability, "unset SQUALL_EXIT_CODES=0.1 if the program responds to `members`"});
         }
     }
 

@@ -28,8 +28,11 @@ Abilities abilities_on(const System& system, Tier tier) {
     const bool real = tier == Tier::processes;
     abilities.set(real ? Ability::simulation : Ability::processes, false);
     if (!real && abilities.has(Ability::emulation)) {
-        for (const Ability added :
-             {Ability::simulation, Ability::stalls, Ability::messages, Ability::name_rules}) {
+        for (const Ability added : {Ability::simulation,
+                                    Ability::processes,
+                                    Ability::stalls,
+                                    Ability::messages,
+                                    Ability::name_rules}) {
             abilities.set(added, true);
         }
     }

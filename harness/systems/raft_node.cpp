@@ -325,8 +325,9 @@ class RaftNode : public SocketSystem {
 
     void refine(Profile& profile) const override {
         if (profile.tier == Tier::simulation && profile.plan.has(Ability::emulation)) {
-            profile.abilities.set(Ability::stalls, true);
-            profile.abilities.set(Ability::name_rules, true);
+            for (const Ability added : {Ability::processes, Ability::stalls, Ability::name_rules}) {
+                profile.abilities.set(added, true);
+            }
         }
     }
 

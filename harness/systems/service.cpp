@@ -258,6 +258,11 @@ std::map<std::string, std::string> faults_left_out(const Plan& plan, const Machi
         try_hook(fault.spec.name, fault.heal.value_or(services::RequestText()));
     }
     try_hook("transfer", service->transfer.value_or(services::RequestText()));
+    services::RequestText stop;
+    stop.hook = service->stop.value_or(services::GracefulStop()).hook;
+    for (const char* fault : {"restart", "upgrade"}) {
+        try_hook(fault, stop);
+    }
     if (const auto& members = service->members) {
         for (const auto& step :
              {members->list, members->remove, members->add.value_or(members->list)}) {

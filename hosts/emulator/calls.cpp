@@ -54,12 +54,18 @@ long emulate(long number, const Arguments& arguments, const greg_t* registers) {
     if (number != SYS_mmap && number != SYS_mprotect) {
         scheduling_point();
     }
-    current_call = number;
-    current_registers = registers;
-    if (entry.handler.adapter == nullptr) {
-        unsupported("");
+    while (true) {
+        current_call = number;
+        current_registers = registers;
+        if (entry.handler.adapter == nullptr) {
+            unsupported("");
+        }
+        begin_call(number, arguments);
+        if (long result = entry.handler.adapter(entry.handler.function, arguments);
+            finish_call(number, result)) {
+            return result;
+        }
     }
-    return entry.handler.adapter(entry.handler.function, arguments);
 }
 
 const greg_t* trapped_registers() {

@@ -135,6 +135,8 @@ void receive(std::string_view line, Json message, Json body, std::string_view ty
         feed_input(std::string(line) + '\n');
     } else if (type == "input") {
         feed_input(body["base64"].bytes());
+    } else if (type == "signal") {
+        receive_signal(static_cast<int>(body["number"].number()));
     } else if (type == "synced") {
         finish_sync(body["id"].number());
     } else if (type == "stall" && body["on"].is_true()) {
@@ -193,14 +195,10 @@ void before_message() {
 
 void send_line(std::string_view line) {
     const std::string_view dest = Json(line)["dest"].text();
-    if (dest.ends_with("-kv") || dest == "lin-tso") {
-        reach_limit(
-            "sent a request to the service " + std::string(dest) + ", which is not simulated",
-            "test real processes with squall run");
-    }
     before_message();
     flush_data();
-    if (dest == "c0") {
+    if (dest == "c0" || dest == "lin-kv" || dest == "seq-kv" || dest == "lww-kv" ||
+        dest == "lin-tso") {
         tell_squall("output", bytes_field(std::string(line) + '\n'));
     } else {
         effects.append(line).append("\n");

@@ -37,7 +37,7 @@ long get_seconds(time_t* into) {
     return into == nullptr ? seconds : *into = seconds;
 }
 
-long sleep_on(clockid_t clock, int flags, const timespec* time) {
+long sleep_on(clockid_t clock, int flags, const timespec* time, timespec* left) {
     if (counts_processor_time(clock)) {
         unsupported("on a clock of processor time");
     }
@@ -45,7 +45,12 @@ long sleep_on(clockid_t clock, int flags, const timespec* time) {
     if (time->tv_sec < 0 || time->tv_nsec < 0 || time->tv_nsec >= second) {
         return -EINVAL;
     }
-    sleep_until(flags != 0 ? to_nanos(*time) - clock_offset(clock) : deadline_after(time));
+    const Nanos deadline =
+        flags != 0 ? to_nanos(*time) - clock_offset(clock) : deadline_after(time);
+    sleep_until(deadline);
+    if (left != nullptr && flags == 0 && now() < deadline) {
+        *left = to_timespec(deadline - now());
+    }
     return 0;
 }
 
@@ -66,7 +71,9 @@ void add_time_calls() {
     on(SYS_gettimeofday, get_time_of_day);
     on(SYS_time, get_seconds);
     on(SYS_clock_nanosleep, sleep_on);
-    on(SYS_nanosleep, [](const timespec* time) { return sleep_on(CLOCK_MONOTONIC, 0, time); });
+    on(SYS_nanosleep, [](const timespec* time, timespec* left) {
+        return sleep_on(CLOCK_MONOTONIC, 0, time, left);
+    });
     on(SYS_setitimer, set_interval_timer);
     on(SYS_alarm, [](unsigned seconds) {
         const itimerval value{.it_interval = {}, .it_value = {seconds, 0}};

@@ -210,7 +210,7 @@ void Inode::sync(std::int64_t begin, std::int64_t end) {
     } else {
         tell("sync", field + number_field("begin", begin) + number_field("end", end));
     }
-    wait_until([id] { return !pending_syncs.contains(id); });
+    wait_uninterrupted([id] { return !pending_syncs.contains(id); });
 }
 
 void Inode::watch_stores() {

@@ -42,7 +42,8 @@ struct Fiber {
     void* stack = nullptr;
     long thread_pointer = 0;
     int* cleared_at_exit = nullptr;
-    std::uint64_t blocked_signals = 0;
+    ThreadSignals signals{};
+    bool interruptible = true;
     Nanos deadline = 0;  ///< It can run from then on, or once its condition holds.
     const std::function<bool()>* condition = nullptr;
     int* futex = nullptr;
@@ -87,7 +88,8 @@ Fiber* choose_fiber() {
         Nanos wake = alarms.empty() ? never : alarms.begin()->first.first;
         ready.clear();
         for (const auto& fiber : fibers) {
-            if (fiber->deadline <= clock_time || (*fiber->condition)()) {
+            if (fiber->deadline <= clock_time || (*fiber->condition)() ||
+                (fiber->interruptible && is_signaled(fiber->signals))) {
                 ready.push_back(fiber.get());
             }
             wake = std::min(wake, fiber->deadline);
@@ -169,11 +171,12 @@ long clone_thread(long flags, greg_t* stack, int* parent_id, int* child_id, long
     stack -= inherited;
     std::memcpy(stack, registers, inherited * sizeof(greg_t));
     *--stack = word_cast<greg_t>(&squall_enter_thread);
-    fibers.push_back(std::make_unique<Fiber>(Fiber{.id = ++latest_id,
-                                                   .stack = stack - saved_by_switch,
-                                                   .thread_pointer = thread_pointer,
-                                                   .cleared_at_exit = child_id,
-                                                   .blocked_signals = running->blocked_signals}));
+    fibers.push_back(
+        std::make_unique<Fiber>(Fiber{.id = ++latest_id,
+                                      .stack = stack - saved_by_switch,
+                                      .thread_pointer = thread_pointer,
+                                      .cleared_at_exit = child_id,
+                                      .signals = {.blocked = running->signals.blocked}}));
     return *parent_id = latest_id;
 }
 
@@ -278,7 +281,17 @@ bool wait_until(const std::function<bool()>& condition, Nanos deadline) {
     self->deadline = deadline;
     schedule();
     self->deadline = 0;
-    return condition();
+    const bool holds = condition();
+    if (!holds && deadline > clock_time) {
+        self->signals.interrupted = deadline;
+    }
+    return holds;
+}
+
+void wait_uninterrupted(const std::function<bool()>& condition, Nanos deadline) {
+    running->interruptible = false;
+    wait_until(condition, deadline);
+    running->interruptible = true;
 }
 
 void sleep_until(Nanos deadline) {
@@ -294,7 +307,8 @@ void scheduling_point() {
         // exempt, because it could not start its program after a sleep.
         constexpr std::uint64_t scales = 8;
         const std::uint64_t longest = below(static_cast<std::uint64_t>(stall_longest) + 1);
-        sleep_until(clock_time + static_cast<Nanos>(longest >> below(scales)));
+        wait_uninterrupted([] { return false; },
+                           clock_time + static_cast<Nanos>(longest >> below(scales)));
     } else if (fibers.size() > 1 && below(switch_one_in) == 0) {
         schedule();
     }
@@ -321,8 +335,13 @@ int thread_id() {
     return running->id;
 }
 
-std::uint64_t& blocked_signals() {
-    return running->blocked_signals;
+ThreadSignals& thread_signals() {
+    return running->signals;
+}
+
+ThreadSignals* signals_of(int thread) {
+    const auto found = std::ranges::find(fibers, thread, &Fiber::id);
+    return found == fibers.end() ? nullptr : &(*found)->signals;
 }
 
 void add_thread_calls() {

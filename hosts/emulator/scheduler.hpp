@@ -10,6 +10,7 @@
 #include <utility>
 
 #include "hosts/emulator/channel.hpp"
+#include "hosts/emulator/signals.hpp"
 
 namespace squall::emulator {
 
@@ -40,9 +41,13 @@ void seed_scheduler(Nanos time);
 void fill_random(std::span<char> bytes);
 
 /// Suspends the calling thread until the condition holds or the deadline passes, and returns the
-/// condition. Other threads evaluate it, so it must have no effects.
+/// condition. Other threads evaluate it, so it must have no effects. If a signal ends the wait, the
+/// call should return as after a timeout; `finish_call` corrects its result.
 bool wait_until(const std::function<bool()>& condition, Nanos deadline = never);
 void sleep_until(Nanos deadline);
+
+/// As `wait_until`, but signals stay pending.
+void wait_uninterrupted(const std::function<bool()>& condition, Nanos deadline = never);
 
 /// Another thread may run, and a stalled one may sleep.
 void scheduling_point();
@@ -61,7 +66,9 @@ void cancel_alarm(Alarm alarm);
 
 [[nodiscard]] int thread_id();
 
-/// The signals that the calling thread blocks.
-[[nodiscard]] std::uint64_t& blocked_signals();
+[[nodiscard]] ThreadSignals& thread_signals();
+
+/// Returns null if there is no such thread.
+[[nodiscard]] ThreadSignals* signals_of(int thread);
 
 }  // namespace squall::emulator

@@ -311,7 +311,10 @@ long select_until(int count, const std::array<fd_set*, 3>& sets, Nanos deadline)
     const auto ready = [](const auto& one) {
         return (polled_events(one.first) & one.first.events) != 0;
     };
-    wait_until([&] { return std::ranges::any_of(asked, ready); }, deadline);
+    if (!wait_until([&] { return std::ranges::any_of(asked, ready); }, deadline) &&
+        now() < deadline) {
+        return -EINTR;  // The sets stay as they are.
+    }
     for (const auto& one : asked) {
         if (!ready(one)) {
             FD_CLR(one.first.fd, one.second);
@@ -356,7 +359,6 @@ void add_object_calls() {
 
 }  // namespace
 
-// Signals come only from the program itself and are handled at once, so no wait needs its mask.
 void add_waiting_calls() {
     add_object_calls();
     on(SYS_epoll_create1, [](int flags) { return install(std::make_shared<Epoll>(), flags); });

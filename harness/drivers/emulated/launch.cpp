@@ -72,7 +72,8 @@ HostOffer offer_for(const Plan& plan) {
     offer.workloads = {plan.workload};
     offer.connections = plan.has(Ability::namespaces) || plan.has(Ability::own_raft);
     offer.election_timeout = plan.timing.election_max;
-    offer.faults.insert(offer.faults.end(), {"stall", "stall:threads", "restore", "transfer"});
+    offer.faults.insert(offer.faults.end(),
+                        {"stall", "stall:threads", "restart", "restore", "transfer"});
     if (changes_members(plan)) {
         offer.faults.emplace_back("member");
     }

@@ -7,7 +7,10 @@
 
 #include <fmt/format.h>
 
+#include "checker/progress.hpp"
+#include "harness/drivers/process/teardown.hpp"
 #include "harness/run/trace_setup.hpp"
+#include "harness/support/failure.hpp"
 #include "history/assert.hpp"
 
 namespace squall::harness::emulated {
@@ -58,6 +61,137 @@ void LoggingCluster::launch(lockstep::HostedNode& node, Launch program) {
     node.start(now_, {}, program_field(program));
 }
 
+void LoggingCluster::await(Time deadline, const std::function<std::string()>& why) {
+    for (std::string missing; !session_.failed && !crashed_ && !(missing = why()).empty();
+         handle_next()) {
+        if (next_event() > deadline) {
+            throw Failure(missing);
+        }
+    }
+}
+
+void LoggingCluster::take_away(NodeId id) {
+    away_.insert(id);
+    empty_.insert(id);
+    kill(member(id));
+}
+
+void LoggingCluster::bring_back(NodeId id) {
+    if (away_.erase(id) > 0) {
+        restart(member(id));
+    }
+}
+
+void LoggingCluster::start_node(NodeId id) {
+    if (away_.contains(id) || std::ranges::any_of(restarts_, [id](const auto& entry) {
+            return std::ranges::count(entry.second.nodes, id) > 0;
+        })) {
+        return;
+    }
+    if (empty_.erase(id) > 0) {
+        if (member(id).node.incarnation() > 0) {
+            observer_.rules().lost_state(id);
+        }
+        prepare(member(id).node);
+    }
+    HostedCluster::start_node(id);
+}
+
+bool LoggingCluster::begin_own_fault(FaultId id, const nemesis::Fault& fault) {
+    const auto* stop = std::get_if<nemesis::RestartFault>(&fault.action);
+    // If the hook node.stop is left out, the faults settings and restore kill the node.
+    if (stop == nullptr || std::ranges::count(session_.offer.faults, "restart") == 0) {
+        return false;
+    }
+    Restart& begun = restarts_[id] = {stop->nodes, versions_.change(*stop)};
+    for (const NodeId node : stop->nodes) {
+        if (member(node).node.up()) {
+            begun.awaited.insert(node);
+            ask_to_stop(member(node));
+        }
+    }
+    return true;
+}
+
+void LoggingCluster::ask_to_stop(Member& owner) {
+    lockstep::HostedNode& node = owner.node;
+    if (!stopping_.insert(node.id()).second) {
+        return;
+    }
+    const process::Wiring::Stop method = stop_method();
+    call_at(now_ + method.timeout.value_or(process::restart_grace),
+            [this, &owner, life = node.incarnation()] {
+                if (owner.node.up() && owner.node.incarnation() == life) {
+                    stops_overdue_[owner.node.id()] += owner.node.paused() ? 0 : 1;
+                    kill(owner);
+                }
+            });
+    if (method.signal == 0) {
+        run_stop_hook(node.id());
+        return;
+    }
+    node.deliver(
+        node.line_from_squall(fmt::format(R"("type":"signal","number":{})", method.signal)));
+    advance(owner);
+}
+
+void LoggingCluster::exited(Member& owner, lockstep::CaughtPanic&& end) {
+    const NodeId id = owner.node.id();
+    const bool as_asked = checker::ended_on_request(end.how);
+    if (!stopping_.contains(id) || !(as_asked || (any_exit_code() && end.code >= 0))) {
+        crashed_ = true;
+        HostedCluster::exited(owner, std::move(end));
+        return;
+    }
+    if (!as_asked) {
+        excused_exits_[id] = end.how;
+    }
+    kill(owner);
+}
+
+void LoggingCluster::node_ended(NodeId id) {
+    HostedCluster::node_ended(id);
+    stopping_.erase(id);
+    for (auto& [fault, each] : restarts_) {
+        if (each.awaited.erase(id) > 0 && !member(id).broken) {
+            each.stopped_at.push_back(now_);
+        }
+    }
+    end_restarts();
+}
+
+bool LoggingCluster::heal_own_fault(FaultId id, const nemesis::Action& /*action*/) {
+    if (!restarts_.contains(id)) {
+        return false;
+    }
+    // The fault is still active, and would keep its nodes from starting.
+    call_at(now_, [this, id] {
+        restarts_.at(id).healed = true;
+        end_restarts();
+    });
+    return true;
+}
+
+void LoggingCluster::end_restarts() {
+    for (auto entry = restarts_.begin(); entry != restarts_.end();) {
+        auto& [id, each] = *entry;
+        if (!each.healed || !each.awaited.empty()) {
+            ++entry;
+            continue;
+        }
+        each.effect["nodes_stopped"] = std::ssize(each.stopped_at);
+        std::int64_t& down = each.effect["down_ms"];
+        for (const Time stopped : each.stopped_at) {
+            down += (now_ - stopped) / std::chrono::milliseconds(1);
+        }
+        inputs_.emplace_back(FaultEnded{id, std::move(each.effect)});
+        for (const NodeId node : each.nodes) {
+            restart(member(node));
+        }
+        entry = restarts_.erase(entry);
+    }
+}
+
 void LoggingCluster::hear(NodeId id, const lockstep::ProgramOutput& output) {
     if (output.is_log) {
         logs_->hear(id, output.bytes);
@@ -78,6 +212,9 @@ void LoggingCluster::conclude(RunRecord& record, std::span<const NodeId> without
     HostedCluster::conclude(record, without);
     record.host_elections.reset();
     check_trace_files(record);
+    for (NodeId id = 1; id <= plan_.nodes; ++id) {
+        process::remark_on_restarts(id, excused_exits_[id], stops_overdue_[id], record.remarks);
+    }
     for (NodeId id = 1; id <= plan_.nodes; ++id) {
         if (const auto& counters = member(id).node.disk().counters();
             counters.write_errors + counters.sync_errors + counters.refusals_for_room > 0) {

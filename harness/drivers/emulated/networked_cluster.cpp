@@ -17,16 +17,6 @@ void NetworkedCluster::conclude(RunRecord& record, std::span<const NodeId> witho
     });
 }
 
-void NetworkedCluster::start_node(NodeId id) {
-    if (away_.contains(id)) {
-        return;
-    }
-    if (with_disk_.insert(id).second) {
-        member(id).node.restore(now_, first_files(id));
-    }
-    LoggingCluster::start_node(id);
-}
-
 void NetworkedCluster::node_ended(NodeId id) {
     LoggingCluster::node_ended(id);
     links_.node_ended(id);
@@ -39,19 +29,9 @@ void NetworkedCluster::exited(Member& owner, lockstep::CaughtPanic&& end) {
                                   end.how,
                                   end.message));
     }
-    crashed_ = true;
     LoggingCluster::exited(owner, std::move(end));
     if (!started_) {
         inputs_.emplace_back(ViolationFound{});
-    }
-}
-
-void NetworkedCluster::await(Time deadline, const std::function<std::string()>& why) {
-    for (std::string missing; !session_.failed && !crashed_ && !(missing = why()).empty();
-         handle_next()) {
-        if (next_event() > deadline) {
-            throw Failure(missing);
-        }
     }
 }
 
@@ -90,18 +70,6 @@ void NetworkedCluster::hear_status(Observed observed) {
     }
 }
 
-void NetworkedCluster::take_away(NodeId id) {
-    away_.insert(id);
-    with_disk_.erase(id);
-    kill(member(id));
-}
-
-void NetworkedCluster::bring_back(NodeId id) {
-    if (away_.erase(id) > 0) {
-        restart(member(id));
-    }
-}
-
 process::MembersOperator::Events NetworkedCluster::member_events() {
     return {.gone = [this](NodeId id) { take_away(id); },
             .back = [this](NodeId id) { bring_back(id); },
@@ -109,7 +77,7 @@ process::MembersOperator::Events NetworkedCluster::member_events() {
             .restart =
                 [this](NodeId id, bool wipe) {
                     if (wipe) {
-                        with_disk_.erase(id);
+                        empty_.insert(id);
                     }
                     kill(member(id));
                     restart(member(id));

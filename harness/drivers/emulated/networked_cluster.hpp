@@ -4,7 +4,6 @@
 
 #include <functional>
 #include <map>
-#include <set>
 #include <string>
 
 #include "harness/drivers/emulated/client_links.hpp"
@@ -20,16 +19,8 @@ class NetworkedCluster : public LoggingCluster {
     void conclude(RunRecord& record, std::span<const NodeId> without) override;
 
   protected:
-    void start_node(NodeId id) override;
     void node_ended(NodeId id) override;
     void exited(Member& owner, lockstep::CaughtPanic&& end) override;
-
-    /// Returns the files with which a node starts that has no disk yet.
-    [[nodiscard]] virtual lockstep::FileContents first_files(NodeId id) = 0;
-
-    /// Lets time pass during the start-up while `why` returns what is still missing. Throws Failure
-    /// at the deadline. A crash or a limit ends the start-up with its finding.
-    void await(Time deadline, const std::function<std::string()>& why);
 
     /// Returns why the run cannot begin, or nothing. `why_silent` and `doubt` extend the sentence.
     [[nodiscard]] std::string not_ready(bool needs_leader,
@@ -38,9 +29,6 @@ class NetworkedCluster : public LoggingCluster {
     void begin_run();
     void hear_status(Observed observed);
 
-    /// Stops the node until `bring_back`, which starts it with a new disk.
-    void take_away(NodeId id);
-    void bring_back(NodeId id);
     [[nodiscard]] process::MembersOperator::Events member_events();
 
     [[nodiscard]] static std::string about(NodeId id, std::string_view what);
@@ -58,7 +46,6 @@ class NetworkedCluster : public LoggingCluster {
                 advance(member(id));
             }};
     ClientLinks links_{world_};
-    std::set<NodeId> away_;  ///< They must not start.
 
   private:
     void respond(const Member& owner, const lockstep::ClientResponse& response) final;
@@ -66,10 +53,8 @@ class NetworkedCluster : public LoggingCluster {
     void report(Observed /*observed*/) final {}
 
     std::uint64_t segments_ = 0;
-    std::set<NodeId> with_disk_;
     std::map<NodeId, Observed> latest_;
     bool started_ = false;
-    bool crashed_ = false;
 };
 
 }  // namespace squall::harness::emulated

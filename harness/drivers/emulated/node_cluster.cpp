@@ -93,12 +93,12 @@ class NodeCluster final : public NetworkedCluster {
         return operator_.book().identity(id);
     }
 
-    [[nodiscard]] lockstep::FileContents first_files(NodeId id) override {
+    void prepare(lockstep::HostedNode& node) override {
         // A successor with a new id has made no promises.
-        if (servers_[id] == identity(id).server) {
-            observe(NodeObserver::LostState{id});
+        if (servers_[node.id()] == identity(node.id()).server) {
+            observe(NodeObserver::LostState{node.id()});
         }
-        return {};
+        node.restore(now_, {});
     }
 
     void begin_life(lockstep::HostedNode& node,
@@ -114,14 +114,17 @@ class NodeCluster final : public NetworkedCluster {
                                          .peers = {},
                                          .data_directory = data_directory,
                                          .trace_directory = trace_directory};
+        os::Command command{
+            plan_.emulated_node == own_node ? os::beside_own_program(own_node)
+                                            : plan_.emulated_node,
+            process::member_arguments(plan_, system_, operator_.book(), id, places, client_address),
+            {}};
+        versions_.apply(id, plan_.upgrade_from, command);
+        if (plan_.rollback != nemesis::Rollback::none) {
+            command.environment[process::keep_level_variable] = "1";
+        }
         launch(node,
-               {.command = {plan_.emulated_node == own_node ? os::beside_own_program(own_node)
-                                                            : plan_.emulated_node,
-                            process::member_arguments(
-                                plan_, system_, operator_.book(), id, places, client_address),
-                            {}},
-                .streams = "log",
-                .addressed_nodes = plan_.nodes});
+               {.command = std::move(command), .streams = "log", .addressed_nodes = plan_.nodes});
     }
 
     void hear(NodeId id, const lockstep::ProgramOutput& output) override {
@@ -214,12 +217,13 @@ class NodeCluster final : public NetworkedCluster {
         if (own) {
             operator_.begin(id, fault);
         }
-        return own;
+        return own || NetworkedCluster::begin_own_fault(id, fault);
     }
 
     bool heal_own_fault(FaultId id, const nemesis::Action& action) override {
         operator_.heal(id);
-        return std::holds_alternative<nemesis::MemberFault>(action);
+        return std::holds_alternative<nemesis::MemberFault>(action) ||
+               NetworkedCluster::heal_own_fault(id, action);
     }
 
     const systems::SocketSystem& system_ = systems::raft_node();

@@ -10,6 +10,7 @@
 #include "harness/drivers/emulated/virtual_runtime.hpp"
 #include "harness/drivers/process/service/hook_command.hpp"
 #include "harness/drivers/process/service/service_control.hpp"
+#include "harness/run/plan/crash_points.hpp"
 #include "harness/run/server_ids.hpp"
 #include "harness/support/failure.hpp"
 
@@ -29,6 +30,7 @@ class ServiceCluster final : public NetworkedCluster {
         scan_logs_with(control_->logs());
         control_->log_clients_to("nodes/clients.log");
         for (NodeId id = 1; id <= plan.nodes; ++id) {
+            empty_.insert(id);
             if (id > 1 && !service().join.empty()) {
                 away_.insert(id);
             }
@@ -63,6 +65,12 @@ class ServiceCluster final : public NetworkedCluster {
         NetworkedCluster::conclude(record, without);
         std::ranges::move(control_->checks(), std::back_inserter(record.wiring_checks));
         std::ranges::move(control_->remarks(), std::back_inserter(record.remarks));
+        if (control_->repeats_first_start() &&
+            std::ranges::any_of(plan_.faults, interrupts_first_start)) {
+            record.remarks.emplace_back(
+                "crashes in a node's first start are left out, because only squall run can inject "
+                "them");
+        }
         if (const process::BrokenHook hook = control_->hooks().broken();
             !hook.reason.empty() && record.void_reason.empty() && !session_.failed) {
             record.void_reason = hook.reason;
@@ -89,8 +97,7 @@ class ServiceCluster final : public NetworkedCluster {
     }
 
     /// The node gets the files that the hook leaves, as if they had been synced.
-    [[nodiscard]] lockstep::FileContents first_files(NodeId id) override {
-        const lockstep::HostedNode& node = member(id).node;
+    void prepare(lockstep::HostedNode& node) override {
         const services::Names& names = prepared_names_[node.id()] =
             control_->names_to_prepare(node.id());
         lockstep::FileContents files;
@@ -110,10 +117,7 @@ class ServiceCluster final : public NetworkedCluster {
             }
             files = std::move(helper->files);
         }
-        if (node.incarnation() > 0) {
-            observer_.rules().lost_state(node.server());
-        }
-        return files;
+        node.restore(now_, files);
     }
 
     void begin_life(lockstep::HostedNode& node, const nemesis::ChangedSettings& changed) override {
@@ -126,6 +130,9 @@ class ServiceCluster final : public NetworkedCluster {
                        .streams = "log",
                        .addressed_nodes = plan_.nodes,
                        .config = config_of(id, service())};
+        versions_.apply(id,
+                        services::words_of(plan_.upgrade_from, control_->hooks().names(id)),
+                        program.command);
         if (!changed.empty()) {
             const services::Description described = control_->with_settings(changed);
             control_->change_command(id, described, program.command);
@@ -171,12 +178,20 @@ class ServiceCluster final : public NetworkedCluster {
 
     bool begin_own_fault(FaultId id, const nemesis::Fault& fault) override {
         control_->begin_fault(id, fault);
-        return needs_hooks(fault.action);
+        return needs_hooks(fault.action) || NetworkedCluster::begin_own_fault(id, fault);
     }
 
     bool heal_own_fault(FaultId id, const nemesis::Action& action) override {
         control_->heal_fault(id);
-        return needs_hooks(action);
+        return needs_hooks(action) || NetworkedCluster::heal_own_fault(id, action);
+    }
+
+    [[nodiscard]] process::Wiring::Stop stop_method() override { return control_->stop_method(); }
+
+    [[nodiscard]] bool any_exit_code() const override { return true; }
+
+    void run_stop_hook(NodeId id) override {
+        control_->begin_stop_hook(id, control_->hooks().names(id));
     }
 
     void complete_status(Observed observed) {

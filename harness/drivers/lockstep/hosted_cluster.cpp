@@ -316,7 +316,7 @@ void HostedCluster::on(sim::WriteEnds&& event) {
     }
     // After a failed sync, the page cache shows data that the disk will never get. Few programs
     // survive that, so the machine reboots.
-    owner.power_cut_due = owner.power_cut_due.value_or(0);
+    owner.power_cut_due = owner.power_cut_due.value_or(nemesis::PowerFault());
     if (owner.node.running()) {
         die_of_disk(owner);
     }

@@ -236,24 +236,32 @@ raft::storage::CrashLosses JournaledFiles::lose_power(std::uint64_t bits) {
     return losses;
 }
 
-bool JournaledFiles::flip_a_bit(std::uint64_t bits) {
-    const auto used = [this](disk::InodeId id) {
-        return files_.at(id).bytes.find_last_not_of('\0') + 1;
-    };
+bool JournaledFiles::corrupt(std::uint64_t bits, bool truncates, bool any_file) {
+    std::vector<std::pair<File*, std::uint64_t>> used;
     std::uint64_t total = 0;
     for (const auto& [name, id] : names_) {
-        total += used(id);
+        if (const std::uint64_t size = files_.at(id).bytes.find_last_not_of('\0') + 1; size > 0) {
+            total += used.emplace_back(&files_.at(id), size).second;
+        }
     }
     if (total == 0) {
         return false;
     }
-    std::uint64_t at = (bits >> 3U) % total;
-    auto chosen = names_.begin();
-    for (; at >= used(chosen->second); ++chosen) {
-        at -= used(chosen->second);
+    std::size_t chosen = any_file ? (bits >> 3U) % used.size() : 0;
+    std::uint64_t at =
+        any_file ? (bits >> 3U) / used.size() % used[chosen].second : (bits >> 3U) % total;
+    for (; at >= used[chosen].second; ++chosen) {
+        at -= used[chosen].second;
     }
-    char& byte = files_.at(chosen->second).bytes.at(at);
-    byte = static_cast<char>(static_cast<unsigned char>(byte) ^ (1U << (bits % 8)));
+    File& file = *used[chosen].first;
+    if (truncates) {
+        truncate(file, at);
+        journal_.sync_file(file.unsynced, {});
+        read_sizes();
+    } else {
+        char& byte = file.bytes.at(at);
+        byte = static_cast<char>(static_cast<unsigned char>(byte) ^ (1U << (bits % 8)));
+    }
     return true;
 }
 

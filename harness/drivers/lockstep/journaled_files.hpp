@@ -31,7 +31,7 @@ class JournaledFiles final : public sim::DiskContents {
 
     void settle(std::size_t calls) override;
     raft::storage::CrashLosses lose_power(std::uint64_t bits) override;
-    bool flip_a_bit(std::uint64_t bits) override;
+    bool corrupt(std::uint64_t bits, bool truncates, bool any_file) override;
 
   private:
     struct File {

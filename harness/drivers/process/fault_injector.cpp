@@ -304,7 +304,7 @@ void FaultInjector::lose_memory(FaultId id, Active& active, NodeId node) {
         active.measured["bits_flipped"] += loss.counters.bits_flipped;
     }
     if (fault.truncations > 0) {
-        active.measured["files_truncated"] += loss.files_truncated;
+        active.measured["files_truncated"] += loss.counters.files_truncated;
     }
     std::ranges::move(loss.files, std::back_inserter(active.lost));
     if (!loss.in_use) {

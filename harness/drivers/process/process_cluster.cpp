@@ -39,8 +39,6 @@ namespace {
 
 using Clock = std::chrono::steady_clock;
 
-constexpr auto restart_grace = std::chrono::seconds(5);
-
 /// What runs as a node.
 const std::string& program_of(const Plan& plan, const ProcessCluster::Options& options) {
     return node_program(plan, options.node_binary);

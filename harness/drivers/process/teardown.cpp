@@ -51,21 +51,26 @@ ProcessCluster::Teardown end_nodes(const RunningNodes& nodes) {
                             history::to_seconds(grace),
                             method.signal == SIGTERM ? "SIGTERM" : "the request to stop"));
         }
-        if (!process->excused_exit().empty()) {
-            teardown.remarks.push_back(
-                fmt::format("n{} ended with {} when it was stopped for a restart",
-                            node,
-                            process->excused_exit()));
-        }
-        if (process->stops_overdue() > 0) {
-            teardown.remarks.push_back(
-                fmt::format("n{} was killed in {} of its graceful restarts, because it did not end "
-                            "in time",
-                            node,
-                            process->stops_overdue()));
-        }
+        remark_on_restarts(
+            node, process->excused_exit(), process->stops_overdue(), teardown.remarks);
     }
     return teardown;
+}
+
+void remark_on_restarts(NodeId node,
+                        const std::string& excused_exit,
+                        int overdue,
+                        std::vector<std::string>& remarks) {
+    if (!excused_exit.empty()) {
+        remarks.push_back(
+            fmt::format("n{} ended with {} when it was stopped for a restart", node, excused_exit));
+    }
+    if (overdue > 0) {
+        remarks.push_back(fmt::format(
+            "n{} was killed in {} of its graceful restarts, because it did not end in time",
+            node,
+            overdue));
+    }
 }
 
 }  // namespace squall::harness::process

@@ -23,4 +23,13 @@ struct RunningNodes {
 /// Stops each node gracefully, and kills it after the timeout. Blocks, boundedly.
 [[nodiscard]] ProcessCluster::Teardown end_nodes(const RunningNodes& nodes);
 
+/// The time for a graceful restart's stop, unless the wiring gives one.
+inline constexpr auto restart_grace = std::chrono::seconds(5);
+
+/// Adds what was unusual about a node's graceful restarts.
+void remark_on_restarts(NodeId node,
+                        const std::string& excused_exit,
+                        int overdue,
+                        std::vector<std::string>& remarks);
+
 }  // namespace squall::harness::process

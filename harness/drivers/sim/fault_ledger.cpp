@@ -74,6 +74,9 @@ FaultLedger::Effect power_effect(const nemesis::PowerFault& fault,
         if (fault.bit_flips > 0) {
             effect["bits_flipped"] += now.bits_flipped - old.bits_flipped;
         }
+        if (fault.truncations > 0) {
+            effect["files_truncated"] += now.files_truncated - old.files_truncated;
+        }
     }
     return effect;
 }

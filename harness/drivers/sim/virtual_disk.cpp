@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "harness/drivers/sim/between.hpp"
+#include "history/assert.hpp"
 
 namespace squall::harness::sim {
 
@@ -192,11 +193,19 @@ void VirtualDisk::set_rule(Time now, const nemesis::DiskRule& rule) {
     idle_at_ = at;
 }
 
-void VirtualDisk::flip_a_bit() {
-    if (contents_ != nullptr) {
-        counters_.bits_flipped += contents_->flip_a_bit(draw(Draw::flip)) ? 1 : 0;
-        return;
+void VirtualDisk::corrupt(const nemesis::PowerFault& loss) {
+    for (std::uint32_t i = 0; i < loss.bit_flips + loss.truncations; ++i) {
+        const bool truncates = i >= loss.bit_flips;
+        if (contents_ == nullptr) {
+            SQUALL_ASSERT(!truncates);
+            flip_a_bit();
+        } else if (contents_->corrupt(draw(Draw::flip), truncates, loss.any_file)) {
+            ++(truncates ? counters_.files_truncated : counters_.bits_flipped);
+        }
     }
+}
+
+void VirtualDisk::flip_a_bit() {
     const std::vector<std::string> names = disk_.list();
     std::uint64_t bytes = 0;
     for (const std::string& name : names) {

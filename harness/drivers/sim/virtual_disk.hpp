@@ -57,8 +57,8 @@ class DiskContents {
 
     virtual raft::storage::CrashLosses lose_power(std::uint64_t bits) = 0;
 
-    /// Returns false if there is no data.
-    virtual bool flip_a_bit(std::uint64_t bits) = 0;
+    /// Flips a bit or cuts a file short, durably. Returns false if there is no data.
+    virtual bool corrupt(std::uint64_t bits, bool truncates, bool any_file) = 0;
 };
 
 class VirtualDisk final : public raft::storage::Disk {
@@ -113,11 +113,16 @@ class VirtualDisk final : public raft::storage::Disk {
     /// Nothing happens to an empty disk.
     void flip_a_bit();
 
+    /// Does the fault's damage to synced data. Only DiskContents can be truncated.
+    void corrupt(const nemesis::PowerFault& loss);
+
     /// The files, for changes from outside the node that take no time. Every File must be gone.
     [[nodiscard]] raft::storage::MemoryDisk& files() { return disk_; }
 
     /// Some bit of it was flipped.
-    [[nodiscard]] bool rotten() const { return counters_.bits_flipped > 0; }
+    [[nodiscard]] bool rotten() const {
+        return counters_.bits_flipped + counters_.files_truncated > 0;
+    }
 
     [[nodiscard]] const DiskCounters& counters() const { return counters_; }
 

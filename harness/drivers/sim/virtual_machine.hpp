@@ -76,7 +76,7 @@ class VirtualMachine {
 
     void name_disk_calls() { disk_.name_calls(); }
 
-    void flip_a_bit() { disk_.flip_a_bit(); }
+    void corrupt(const nemesis::PowerFault& fault) { disk_.corrupt(fault); }
 
   protected:
     /// The deadline on the node's own clock.

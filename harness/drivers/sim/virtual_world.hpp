@@ -100,7 +100,7 @@ class VirtualWorld : public Cluster {
         bool unpowered = false;  ///< From a power loss until the next start.
         std::uint64_t start_order = 0;
         std::uint64_t power_cuts = 0;
-        std::optional<std::uint32_t> power_cut_due;  ///< In its next write; the bits to flip.
+        std::optional<nemesis::PowerFault> power_cut_due;  ///< In its next write.
         Told told;
     };
 
@@ -236,8 +236,8 @@ class VirtualWorld : public Cluster {
     [[nodiscard]] Seat& seat(NodeId id) const { return *seats_[id - 1]; }
 
     void order_start(Seat& owner, Duration delay);
-    void cut_power_soon(Seat& owner, std::uint32_t bit_flips);
-    void cut_power(Seat& owner, std::uint32_t bit_flips);
+    void cut_power_soon(Seat& owner, const nemesis::PowerFault& fault);
+    void cut_power(Seat& owner, nemesis::PowerFault fault);
     void tell(Seat& owner);
 
     /// Returns the running nodes that the fault hit.

@@ -9,7 +9,7 @@ namespace squall::harness::sim {
 
 namespace {
 
-/// Returns the nodes of a kill or a restart, or null. Simulated nodes have no graceful stop.
+/// Returns the nodes of a kill or a restart, or null. Only emulated programs stop gracefully.
 const std::vector<NodeId>* killed_by(const nemesis::Action& action) {
     if (const auto* kill = std::get_if<nemesis::KillFault>(&action)) {
         return &kill->nodes;
@@ -59,9 +59,9 @@ std::vector<NodeId> VirtualWorld::take_hold(const nemesis::Fault& fault) {
                 hit.push_back(id);
             }
             if (fault.triggered) {
-                cut_power(seat(id), off->bit_flips);
+                cut_power(seat(id), *off);
             } else {
-                cut_power_soon(seat(id), off->bit_flips);
+                cut_power_soon(seat(id), *off);
             }
         }
     } else if (const auto* paused = std::get_if<nemesis::PauseFault>(&action)) {

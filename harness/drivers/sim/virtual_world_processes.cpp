@@ -137,12 +137,10 @@ void VirtualWorld::kill(Seat& owner) {
     owner.timer_at = Time::max();
     owner.free_awaited = false;
     owner.machine->kill(now_);
-    if (const auto bit_flips = std::exchange(owner.power_cut_due, std::nullopt)) {
+    if (const auto fault = std::exchange(owner.power_cut_due, std::nullopt)) {
         owner.machine->lose_power(now_);
         owner.unpowered = true;
-        for (std::uint32_t i = 0; i < *bit_flips; ++i) {
-            owner.machine->flip_a_bit();
-        }
+        owner.machine->corrupt(*fault);
     }
     ledger_.node_died(now_, owner.machine->id());
     node_ended(owner.machine->id());
@@ -151,13 +149,13 @@ void VirtualWorld::kill(Seat& owner) {
 
 /// Power that fails between two writes takes nothing, so it often waits for the next write and
 /// fails at some moment of that.
-void VirtualWorld::cut_power_soon(Seat& owner, std::uint32_t bit_flips) {
+void VirtualWorld::cut_power_soon(Seat& owner, const nemesis::PowerFault& fault) {
     const std::uint64_t bits = power_stream_.bits(owner.machine->id(), ++owner.power_cuts);
     if (!owner.machine->running() || bits % 4 == 0) {
-        cut_power(owner, bit_flips);
+        cut_power(owner, fault);
         return;
     }
-    owner.power_cut_due = bit_flips;
+    owner.power_cut_due = fault;
     events_.push(now_ + power_cut_max,
                  PowerFails{owner.machine->id(), owner.machine->incarnation()});
 }
@@ -169,8 +167,8 @@ void VirtualWorld::on(PowerFails&& event) {
     }
 }
 
-void VirtualWorld::cut_power(Seat& owner, std::uint32_t bit_flips) {
-    owner.power_cut_due = bit_flips;
+void VirtualWorld::cut_power(Seat& owner, nemesis::PowerFault fault) {
+    owner.power_cut_due = std::move(fault);
     kill(owner);
 }
 

@@ -213,14 +213,16 @@ SimulatedRun Hosts::run_emulated(const Plan& plan,
                                  const JudgeOptions& options,
                                  SelfCheck when,
                                  const Cutoff& cutoff) {
-    const HostOffer offer = emulated::offer_for(plan);
+    const auto left_out = systems::faults_left_out(plan, this_machine());
+    HostOffer offer = emulated::offer_for(plan);
+    std::erase_if(offer.faults, [&](const std::string& name) { return left_out.contains(name); });
     std::optional<EmulatedHost> host(std::in_place, plan.start_bound);
     // Each node is a process, so a batch would save nothing.
     lockstep::HostSession session{.host = *host, .offer = offer, .unbatched = true};
     SimulatedRun done{.simulation = simulate_host(plan, session, cutoff), .results = {}};
     std::map<std::string, std::string> scripts = host->replay_scripts();
     host.reset();
-    for (const auto& [fault, why] : systems::faults_left_out(plan, this_machine())) {
+    for (const auto& [fault, why] : left_out) {
         done.simulation.record.remarks.push_back(
             fmt::format("the fault {} is left out, because {}", fault, why));
     }

@@ -17,7 +17,6 @@
 #include "harness/systems/dialect/mapping.hpp"
 #include "harness/systems/maelstrom/leader_pattern.hpp"
 #include "harness/verdict/judge/ignored_checks.hpp"
-#include "nemesis/mistake.hpp"
 #include "nemesis/restart.hpp"
 
 namespace squall::harness::request {
@@ -83,15 +82,6 @@ void apply_vary(const Given& value, Plan& plan, const systems::Machine& /*machin
     std::erase_if(plan.changeable_settings,
                   [&setting](const auto& other) { return other.name == setting.name; });
     plan.changeable_settings.push_back(std::move(setting));
-}
-
-void apply_emulate(const Given& /*value*/, Plan& plan, const systems::Machine& machine) {
-    plan.emulated_node = own_node;
-    if (std::erase_if(plan.faults, [](const nemesis::PlannedFault& fault) {
-            return nemesis::mistake_of(fault) != nemesis::Mistake::none;
-        }) > 0) {
-        machine.warn("the operator's mistakes are left out, because the emulator cannot make them");
-    }
 }
 
 void apply_bug(const Given& value, Plan& plan, const Machine& /*machine*/) {
@@ -336,8 +326,7 @@ constexpr auto option_table = std::to_array<Option>({
      .works_with = every_source,
      .group = system_group,
      .help = "Simulate the whole program raft-node with its threads, sockets and files, not only "
-             "its core (docs/reference/emulator.md)",
-     .apply = apply_emulate},
+             "its core (docs/reference/emulator.md)"},
     {.name = "set",
      .key = "program.set",
      .type = Type::list,

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <iterator>
+#include <set>
 #include <sstream>
 
 #include <fmt/ranges.h>
@@ -14,6 +15,7 @@
 #include "history/text_input.hpp"
 #include "nemesis/host_faults.hpp"
 #include "nemesis/message.hpp"
+#include "nemesis/mistake.hpp"
 #include "nemesis/trigger.hpp"
 #include "workloads/workload.hpp"
 
@@ -290,6 +292,50 @@ bool has_link_faults(const Plan& plan) {
            std::ranges::any_of(plan.faults, is_link_fault);
 }
 
+std::vector<std::string> leave_out_foreign_faults(Plan& plan,
+                                                  Tier tier,
+                                                  const systems::Machine& machine) {
+    if (systems::find_system(plan.system) == nullptr || !plan.has(Ability::emulation)) {
+        return {};
+    }
+    const systems::Profile profile(plan, tier, machine);
+    std::set<std::string> notes;
+    const auto is_foreign = [&](const std::string& name, Abilities needs) {
+        const auto lacks = [&](Ability one) {
+            return needs.has(one) && !profile.abilities.has(one);
+        };
+        const auto hook = profile.left_out.find(name);
+        const std::string why =
+            hook != profile.left_out.end() ? ", because " + hook->second
+            : lacks(Ability::stalls)       ? ", because only squall sim can inject it"
+            : lacks(Ability::messages)
+                ? " where it depends on a message, because only squall sim can inject that"
+                : "";
+        if (!why.empty()) {
+            notes.insert(fmt::format("the fault {} is left out{}", printable(name), why));
+        }
+        return !why.empty();
+    };
+    std::erase_if(plan.faults, [&](const nemesis::PlannedFault& fault) {
+        const auto* hook = fault.action ? std::get_if<nemesis::HookFault>(&*fault.action) : nullptr;
+        const bool known = fault.action || nemesis::find_fault_class(fault.name) != nullptr;
+        return is_foreign(
+            hook != nullptr ? std::string(nemesis::user_prefix) + hook->name : fault.name,
+            known ? needs_of(fault) : Abilities());
+    });
+    if (tier == Tier::simulation && has_mistakes(plan)) {
+        notes.insert("the operator's mistakes are left out, because only squall run can make them");
+        std::erase_if(plan.faults, [](const nemesis::PlannedFault& fault) {
+            return nemesis::mistake_of(fault) != nemesis::Mistake::none;
+        });
+    }
+    std::erase_if(plan.fault_classes, [&](const std::string& name) {
+        const nemesis::FaultClass* found = profile.find_fault(name);
+        return found != nullptr && is_foreign(name, found->needs().abilities);
+    });
+    return {notes.begin(), notes.end()};
+}
+
 void check_plan(const std::string& source,
                 const Plan& plan,
                 Tier tier,
@@ -320,12 +366,6 @@ void check_plan(const std::string& source,
         refuse("{}: program: must name the program of a node", source);
     }
     at_place(source + ": program", [&] { require_emulation(plan, tier, machine); });
-    if (tier == Tier::simulation && !plan.emulated_node.empty() && has_mistakes(plan)) {
-        refuse(
-            "{}: emulated_node: the emulator cannot make the operator's mistakes; remove this "
-            "field and use --emulate, which leaves them out",
-            source);
-    }
     if (plan.nodes_from_zero && !profile.system.takes_node_names()) {
         refuse("{}: nodes_from_zero: nodes of {} are called n1, n2, ...", source, plan.system);
     }

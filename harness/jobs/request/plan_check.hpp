@@ -46,6 +46,12 @@ void require_name_rules(const Plan& plan, Tier tier, const systems::Machine& mac
 [[nodiscard]] bool harms_links(const std::string& name);
 [[nodiscard]] bool has_link_faults(const Plan& plan);
 
+/// Removes the faults of a program or service that only the other tier can inject. Returns a
+/// sentence about each class.
+[[nodiscard]] std::vector<std::string> leave_out_foreign_faults(Plan& plan,
+                                                                Tier tier,
+                                                                const systems::Machine& machine);
+
 /// Checks everything, with messages of the form "SOURCE: FIELD: PROBLEM".
 void check_plan(const std::string& source,
                 const Plan& plan,

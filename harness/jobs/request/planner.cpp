@@ -86,6 +86,9 @@ Planner::Planner(Request request, const systems::Machine& machine)
 void Planner::read_stored(const std::string& file) {
     const bool replayed = request_.has("plan");
     common_ = machine_->read_plan(file);
+    choose_emulation(request_, common_);
+    left_out_ = leave_out_foreign_faults(common_, request_.tier, *machine_);
+    std::ranges::for_each(left_out_, machine_->warn);
     check_plan(file, common_, request_.tier, *machine_);
     abilities_ = systems::find_system(common_.system)->abilities();
     request_ = admit(request_, common_, *machine_, replayed ? "plan" : "like");
@@ -116,6 +119,14 @@ void Planner::read_stored(const std::string& file) {
     }
     if (!common_.audit) {
         choose_audit(common_);
+    }
+}
+
+void Planner::note_left_out(std::vector<std::string>& remarks) const {
+    for (const std::string& note : left_out_) {
+        if (std::ranges::count(remarks, note) == 0) {
+            remarks.push_back(note);
+        }
     }
 }
 

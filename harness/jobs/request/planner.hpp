@@ -40,6 +40,9 @@ class Planner {
 
     [[nodiscard]] const Request& request() const { return request_; }
 
+    /// Adds a sentence about each fault of a stored plan that this tier cannot inject.
+    void note_left_out(std::vector<std::string>& remarks) const;
+
   private:
     /// Whether the plans have the form for real processes. An emulated program gets those, too.
     [[nodiscard]] bool like_real() const {
@@ -66,6 +69,7 @@ class Planner {
     /// The swarm draws the whole plan. For other systems it varies the options that were not given.
     bool drawn_ = false;
     std::optional<std::vector<std::string>> searched_classes_;  ///< See `simulated_scope`.
+    std::vector<std::string> left_out_;
     bool reduced_ = false;  ///< This machine lacks a fault that `all` includes elsewhere.
 };
 

@@ -208,9 +208,16 @@ void apply_options(const Request& request, const Machine& machine, Plan& plan) {
     }
 }
 
+void choose_emulation(const Request& request, Plan& plan) {
+    if (request.has("emulate") && plan.has(Ability::own_raft)) {
+        plan.emulated_node = own_node;
+    }
+}
+
 Plan describe(const Request& request, const Machine& machine) {
     Plan plan = locate(request, machine);
     at_place(place_of_system(request), [&] { require_system(plan.system, machine, request.tier); });
+    choose_emulation(request, plan);
     const Request admitted = admit(request, plan, machine);
     const systems::System& system = *systems::find_system(plan.system);
     system.begin_plan(plan, place_of_system(request));

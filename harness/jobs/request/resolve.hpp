@@ -30,4 +30,7 @@ void replace_system(const Request& request, const systems::Machine& machine, Pla
 /// Applies the other options to a stored plan. Fields without an option keep their values.
 void amend(const Request& request, const systems::Machine& machine, Plan& plan);
 
+/// Applies --emulate. That comes first, because it decides which other options and faults work.
+void choose_emulation(const Request& request, Plan& plan);
+
 }  // namespace squall::harness::request

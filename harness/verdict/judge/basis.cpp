@@ -223,7 +223,8 @@ Basis basis_of(const RunRecord& record, const Results& results) {
         const Abilities needs = each->needs().abilities;
         // Stored results of the simulator also list `corrupt`, which needs real processes.
         const bool applies = results.command == "sim"
-                                 ? !needs.has(Ability::processes) || needs.has(Ability::disks)
+                                 ? !needs.has(Ability::processes) || needs.has(Ability::disks) ||
+                                       record.plan.has(Ability::emulation)
                                  : !needs.has(Ability::simulation) && !needs.has(Ability::stalls);
         const bool undeclared = needs.has(Ability::changeable_settings)
                                     ? record.plan.changeable_settings.empty()

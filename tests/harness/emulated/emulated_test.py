@@ -133,6 +133,25 @@ class Programs(Store):
         output = self.squall(2, f"sim --seed 1 {SHORT} --system maelstrom --bin /bin/sh -- -c", f"exec {static} -V")
         self.assertIn("which is statically linked", output)
 
+    def test_a_restart_runs_the_shutdown_of_the_program(self):
+        flags = "--faults restart"
+        self.assertRegex(self.threaded(0, "none", flags), r"restart +[1-9] injected; down \d+ ms, nodes stopped [1-9]")
+        self.assertNotIn("did not end in time", self.threaded(0, "tidy", flags))
+        self.assertIn("shutting down", self.read("nodes/1/log"))
+        self.assertIn("linearizable", self.threaded(1, "untidy", flags))
+        self.assertIn("exit code 9", self.threaded(1, "failing", flags))
+        self.assertIn("because it did not end in time", self.threaded(0, "stubborn", flags))
+
+    def test_an_upgrade_begins_with_the_previous_version(self):
+        def upgrade(code, previous, current, *flags):
+            return self.squall(code, f"sim --seed 1 {SHORT} --rate 60 --no-shrink --faults none", *flags,
+                               "--upgrade-from", f"{sys.executable} -S {STORE} {previous}",
+                               "--bin", sys.executable, "--", "-S", STORE, current)
+
+        self.assertIn("nodes upgraded 1", upgrade(0, "none", "failing"))
+        self.assertIn("exit code 9", upgrade(1, "none", "failing", "--rollback", "full"))
+        self.assertIn("exit code 9", upgrade(1, "failing", "none"))
+
 
 class Disks(Store):
     def test_a_directory_sync_saves_only_its_own_names(self):
@@ -146,6 +165,16 @@ class Disks(Store):
     def test_a_kill_keeps_the_order_of_stores_and_writes(self):
         self.threaded(0, "mapped", "--faults kill --seeds 6", rate=300)
 
+    def test_corruption_takes_synced_data(self):
+        self.threaded(0, "none", "--faults power")
+        plan = json.loads(self.read("plan.json"))
+        for truncations in (0, 3):
+            action = {"power_loss": {"nodes": [1], "truncations": truncations, "any_file": True}}
+            plan["faults"] = [{"id": 1, "name": "power", "at_ms": 1000, "duration_ms": 100, "action": action}]
+            (self.folder / "plan.json").write_text(json.dumps(plan))
+            output = self.squall(1 if truncations else 0, "sim --no-shrink --plan plan.json")
+        self.assertRegex(output, r"(?s)INVALID: linearizable.*files truncated [1-3]")
+
     def test_disk_errors_are_said_not_to_reach_the_program(self):
         self.assertIn("only squall run tests how", self.threaded(0, "none", "--faults disk --seeds 6"))
 
@@ -154,6 +183,13 @@ class Commands(Store):
     def test_the_machine_shows_a_long_simulated_uptime_only(self):
         self.threaded(0, "uptime")
         self.assertIn("uptime: False True 65534 (65534, 65534, 65534)", self.read("nodes/1/log"))
+
+    def test_transactions_hold_over_lin_kv_and_not_over_a_weak_service(self):
+        flags = ("sim --system maelstrom --seed 1 -w txn-list-append --nodes 2 --time-limit 2 --election-timeout 0.1 "
+                 "--rate 100 --no-shrink --faults partition --bin")
+        program = sys.executable, "--", "-S", HERE.parents[2] / "scripts/examples/transactor.py"
+        self.assertIn("link faults are not tested", self.squall(0, flags, *program, "lin-kv"))
+        self.assertIn("INVALID: transactions", self.squall(1, flags, *program, "lww-kv"))
 
     def test_a_start_outside_the_emulator_is_announced(self):
         output = self.squall(3, f"sim --seed 1 {SHORT} --bin /bin/sh -- -c", "echo a | cat >&2")
@@ -176,9 +212,11 @@ class Commands(Store):
         self.assertIn("the simulated program is not deterministic", output)
 
     def test_one_plan_runs_in_both_tiers(self):
-        self.threaded(0, "none", "--faults kill,pause")
+        self.threaded(0, "none", "--faults kill,pause,stall")
         shutil.copy(self.folder / "runs/latest/plan.json", self.folder)
-        self.squall(0, "run --plan plan.json")
+        self.assertRegex(self.squall(0, "run --plan plan.json"), r"kill +[1-9] injected")
+        self.assertIn("the fault stall is left out, because only squall sim", self.read("report.md"))
+        self.assertIn("is not possible", self.squall(64, "run --seed 1 --faults stall --bin", STORE))
         self.squall(0, "sim --plan runs/latest/plan.json")
 
     def test_the_search_finds_and_shrinks(self):
@@ -251,6 +289,11 @@ class Services(Case):
         self.assertRegex(report, r"user:piped is left out, because its hook .* to start a child process")
         self.assertRegex(report, r"user:signal is left out, because its hook .* needs the \\?\{pid\\?\}")
         self.assertIn("is not possible", self.service(64, "--faults piped", HOOKS))
+        plan = json.loads(self.read("plan.json"))
+        plan["service"] = json.loads(json.dumps(plan["service"]).replace("import socket;", "import os; os.fork();"))
+        (self.folder / "plan.json").write_text(json.dumps(plan))
+        self.assertNotRegex(self.squall(0, "sim --plan plan.json"), r"poke +[1-9] injected")
+        self.assertIn("user:poke is left out", self.read("report.md"))
 
     def test_a_wrong_command_is_void(self):
         (self.folder / "bridge.toml").write_text(SERVICE.replace("raft_service.py", "missing.py"))
@@ -261,6 +304,20 @@ class Services(Case):
         flags = "sim --system raft-node-service --seed 1 --nodes 3 --time-limit 5 --rate 20 --no-shrink --faults"
         self.assertRegex(self.squall(0, f"{flags} transfer,power"), r"transfer +[1-9] injected; leaders changed [1-9]")
         self.assertIn("applied-hash", self.checks("valid"))
+        self.assertIn("first start are left out", self.read("report.md"))
+
+    def test_raft_node_stops_gracefully_and_refuses_damaged_files(self):
+        flags = "sim --system raft-node-service --seed 1 --nodes 3 --time-limit 4 --rate 20 --no-shrink --faults"
+        self.assertNotRegex(self.squall(0, f"{flags} restart"), "in time|when it was stopped")
+        self.squall(0, f"{flags} corrupt")
+        self.assertIn("n3 exited: refused to start", self.read("history.jsonl"))
+
+    def test_a_stop_hook_runs_or_is_left_out(self):
+        hook = f'[node.stop]\ntimeout = "0.3s"\ncommand = ["{sys.executable}", "-Sc", "%s"]\n'
+        stop = "import socket; socket.create_connection(('{host}', {client_port})).send(b'STOP\\\\n')"
+        self.assertNotIn("did not end in time", self.service(0, "--faults restart", hook % stop))
+        self.assertIn("did not end in time", self.service(0, "--faults restart", hook % "pass"))
+        self.assertIn("needs the {pid}", self.service(64, "--faults restart", hook % "{pid}"))
 
     def test_traces_guide_the_search(self):
         output = self.squall(0, "sim --system raft-node-service --search --seed 1 --seeds 3 --nodes 3")

@@ -60,7 +60,9 @@ def talk_to(peer):
 
 
 def hear_client(stream):
-    while stream.readline():
+    while line := stream.readline():
+        if line == b"STOP\n":
+            os._exit(0)
         headers = dict(line.strip().lower().split(b": ", 1) for line in iter(stream.readline, b"\r\n"))
         body = json.loads(stream.read(int(headers[b"content-length"])))
         client = f"c{id(stream)}"

@@ -4,6 +4,7 @@ import ctypes
 import json
 import mmap
 import os
+import signal
 import socket
 import sys
 import threading
@@ -99,7 +100,15 @@ MISDEEDS = {
     "poll": poll,
     "dial": dial,
 }
+ON_SIGTERM = {
+    "tidy": lambda *_: (print("shutting down", file=sys.stderr), os._exit(0)),
+    "untidy": lambda *_: (os.ftruncate(JOURNAL, 0), os._exit(0)),
+    "failing": lambda *_: os._exit(9),
+    "stubborn": signal.SIG_IGN,
+}
 JOURNAL = recover()
+if DEFECT in ON_SIGTERM:
+    signal.signal(signal.SIGTERM, ON_SIGTERM[DEFECT])
 if DEFECT == "mapped":  # This is correct, as long as a kill keeps the order of a store and a later write.
     MAPPED, COPY = (os.open(PATH + suffix, os.O_RDWR | os.O_CREAT) for suffix in (".count", ".copy"))
     os.ftruncate(MAPPED, 8)

@@ -64,6 +64,12 @@ foreach(service broadcaster_register commands_register core_register election_se
                    $<IF:$<STREQUAL:${service},election_service>,no-members,members> $<TARGET_FILE:squall> $<TARGET_FILE:${service}>)
   set_tests_properties(raft.api.${service}.members PROPERTIES LABELS "process;library" TIMEOUT 120 COST 11)
 endforeach()
+if(TARGET squall_emulator)
+  add_test(NAME raft.api.simulated_members
+           COMMAND ${Python3_EXECUTABLE} ${CMAKE_CURRENT_SOURCE_DIR}/examples_test.py simulated-members
+                   $<TARGET_FILE:squall> $<TARGET_FILE:node_register> $<TARGET_FILE:election_service>)
+  set_tests_properties(raft.api.simulated_members PROPERTIES LABELS "process;library" TIMEOUT 120 COST 3)
+endif()
 add_test(NAME raft.api.counter
          COMMAND ${Python3_EXECUTABLE} ${CMAKE_CURRENT_SOURCE_DIR}/counter_test.py ${PROJECT_SOURCE_DIR} $<TARGET_FILE:counter>)
 set_tests_properties(raft.api.counter PROPERTIES LABELS "process;library" TIMEOUT 60)

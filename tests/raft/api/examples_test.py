@@ -1,6 +1,7 @@
 #!/usr/bin/env python3
 """Runs the examples of docs/reference/api: examples_test.py pages ROOT PROGRAM, or
-examples_test.py squall|members|no-members SQUALL PROGRAM [WORKLOAD].
+examples_test.py squall|members|no-members SQUALL PROGRAM [WORKLOAD], or
+examples_test.py simulated-members SQUALL PROGRAM PROGRAM_WITHOUT_MEMBERS.
 
 `pages` compares what an example prints with its page, and the code that the page quotes with the page's examples: those
 of docs/reference/api/core.md are called core_*. `squall` lets Squall test a service while nodes are killed and cut off,
@@ -61,19 +62,19 @@ def members_plan_for(program: str) -> dict:
                         "action": action} for number, (name, action) in enumerate(faults, 1)]}
 
 
-def run_plan(squall: str, plan: dict, exit_code: int = 0) -> dict:
+def run_plan(squall: str, plan: dict, exit_code: int = 0, tier: str = "run") -> dict:
     """Returns the results."""
     with tempfile.TemporaryDirectory() as folder:
         (Path(folder) / "plan.json").write_text(json.dumps(plan))
-        command = [squall, "run", "--plan", "plan.json", "--out", "run"]
+        command = [squall, tier, "--plan", "plan.json", "--out", "run"]
         run = subprocess.run(command, cwd=folder, check=False, capture_output=True, text=True)
         print(run.stderr, run.stdout)
         assert run.returncode == exit_code, f"exit code {run.returncode}"
         return json.loads((Path(folder) / "run/results.json").read_text())
 
 
-def test_members(squall: str, program: str) -> None:
-    results = run_plan(squall, members_plan_for(program))
+def test_members(squall: str, program: str, tier: str = "run") -> None:
+    results = run_plan(squall, members_plan_for(program), tier=tier)
     assert results["faults"]["member"]["effect"]["members_changed"] > 0
     assert results["faults"]["power"]["effect"]["nodes_without_power"] > 0
     assert {"membership", "applied-hash"} <= {check["name"] for check in results["checks"]}, "there are no traces"
@@ -110,6 +111,9 @@ def main() -> None:
         compare_with_pages(Path(first), program)
     elif mode == "members":
         test_members(first, program)
+    elif mode == "simulated-members":
+        test_members(first, program, "sim")
+        assert "responds to `members`" in str(run_plan(first, members_plan_for(workload[0]), 3, "sim")["reasons"])
     elif mode == "no-members":
         test_without_members(first, program)
     else:

@@ -355,7 +355,7 @@ void DiskServer::cut_power(const volume::Request& request,
                     stream.bits(0, i),
                     report,
                     request.any_file)) {
-            ++(flips ? response.counters.bits_flipped : response.files_truncated);
+            ++(flips ? response.counters.bits_flipped : response.counters.files_truncated);
         }
     }
     report.files.insert(report.files.end(), lost.files.begin(), lost.files.end());

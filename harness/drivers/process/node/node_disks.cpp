@@ -357,7 +357,7 @@ DiskResponse NodeDisks::cut_power(NodeId node, FaultId id, const nemesis::PowerF
     disk.overflowed = disk.overflowed || response.overflowed;
     disk.in_use = response.in_use;
     disk.corrupted =
-        disk.corrupted || response.counters.bits_flipped + response.files_truncated > 0;
+        disk.corrupted || response.counters.bits_flipped + response.counters.files_truncated > 0;
     return response;
 }
 

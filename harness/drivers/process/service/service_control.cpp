@@ -151,6 +151,18 @@ bool ServiceControl::is_away(NodeId node) const {
     return members_ && members_->membership().is_away(node);
 }
 
+Wiring::Stop ServiceControl::stop_method() const {
+    const auto& stop = service_.stop;
+    return stop ? Wiring::Stop{stop->hook.command.empty() ? stop->signal : 0, stop->hook.timeout}
+                : Wiring::Stop{};
+}
+
+void ServiceControl::begin_stop_hook(NodeId node, const services::Names& names) {
+    services::RequestText step;
+    step.hook = service_.stop.value_or(services::GracefulStop()).hook;
+    stops_[node] = hooks_.call(node, services::filled(step, names), [](const auto&) {});
+}
+
 void ServiceControl::begin_fault(FaultId id, const nemesis::Fault& fault) {
     hooks_.fault_began(
         id, std::holds_alternative<nemesis::RestartFault>(fault.action) ? "restart" : fault.name);

@@ -55,6 +55,11 @@ class ServiceControl {
 
     [[nodiscard]] bool has_joined(NodeId latest) { return start_.has_joined(latest); }
 
+    /// A join or a setup step that was interrupted may not be repeatable.
+    [[nodiscard]] bool repeats_first_start() const {
+        return service_.crash_in_first_start && service_.join.empty() && service_.setup.empty();
+    }
+
     void poll_status() { status_.poll(); }
 
     [[nodiscard]] bool leaders_are_seen() const {
@@ -64,6 +69,9 @@ class ServiceControl {
     [[nodiscard]] std::string awaits();
     [[nodiscard]] std::string why_silent(NodeId node) const;
     [[nodiscard]] std::string doubt() const;
+
+    [[nodiscard]] Wiring::Stop stop_method() const;
+    void begin_stop_hook(NodeId node, const services::Names& names);
 
     void begin_run();
     void begin_fault(FaultId id, const nemesis::Fault& fault);
@@ -105,6 +113,7 @@ class ServiceControl {
     std::unique_ptr<ServiceMembers> members_;            ///< Null: its members cannot change.
     std::map<NodeId, std::vector<std::string>> join_;    ///< Arguments of first lives.
     std::map<NodeId, std::vector<std::string>> rejoin_;  ///< Arguments of nodes that were added.
+    std::map<NodeId, std::shared_ptr<ServiceHooks::Call>> stops_;
 };
 
 }  // namespace squall::harness::process

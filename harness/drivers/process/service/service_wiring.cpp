@@ -152,11 +152,7 @@ class ServiceWiring final : public Wiring {
 
     [[nodiscard]] bool any_exit_code() const override { return true; }
 
-    [[nodiscard]] Stop stop_method() const override {
-        const auto& stop = service_.stop;
-        return stop ? Stop{stop->hook.command.empty() ? stop->signal : 0, stop->hook.timeout}
-                    : Stop{};
-    }
+    [[nodiscard]] Stop stop_method() const override { return control_.stop_method(); }
 
     std::string run_stop_hook(NodeId node, bool wait) override {
         const std::optional<pid_t> process = news_.process(node);
@@ -168,9 +164,7 @@ class ServiceWiring final : public Wiring {
         if (wait) {
             return run_now(service_.stop->hook, names, nullptr);
         }
-        services::RequestText step;
-        step.hook = service_.stop->hook;
-        stops_[node] = hooks_.call(node, services::filled(step, names), [](const auto&) {});
+        control_.begin_stop_hook(node, names);
         return {};
     }
 
@@ -214,9 +208,8 @@ class ServiceWiring final : public Wiring {
 
     [[nodiscard]] std::vector<checker::Check> checks() const override { return control_.checks(); }
 
-    /// A join or a setup step that was interrupted may not be repeatable.
     [[nodiscard]] bool repeats_first_start() const override {
-        return service_.crash_in_first_start && service_.join.empty() && service_.setup.empty();
+        return control_.repeats_first_start();
     }
 
     [[nodiscard]] bool admits_next(NodeId latest) override { return control_.has_joined(latest); }
@@ -283,7 +276,6 @@ class ServiceWiring final : public Wiring {
     ServiceHooks& hooks_ = control_.hooks();
     ServiceLogs& logs_ = control_.logs();
     Time origin_ = Time::max();  ///< Until the run begins, all messages have its time 0.
-    std::map<NodeId, std::shared_ptr<ServiceHooks::Call>> stops_;
     std::map<NodeId, services::Names> prepared_names_;
     std::set<NodeId> spawned_;
     std::set<std::string> varying_files_;  ///< A changed setting has altered their text.

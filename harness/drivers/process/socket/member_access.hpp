@@ -13,6 +13,9 @@
 
 namespace squall::harness::process {
 
+/// Set if the plan rolls back. A flag would keep the earlier release from starting.
+inline constexpr const char* keep_level_variable = "RAFT_KEEP_LEVEL_2";
+
 /// Returns the node's arguments for its present identity. `launch` has only its directories and
 /// the address at which it listens for peers.
 [[nodiscard]] std::vector<std::string> member_arguments(

@@ -106,8 +106,7 @@ class SocketWiring final : public Wiring {
         command.arguments = this->command(node, directories_.at(node)).arguments;
         feed_.starting(server_of(node), trace_directory(node));
         if (plan_.rollback != nemesis::Rollback::none) {
-            // A flag would keep the earlier release from starting.
-            command.environment["RAFT_KEEP_LEVEL_2"] = "1";
+            command.environment[keep_level_variable] = "1";
         }
     }
 

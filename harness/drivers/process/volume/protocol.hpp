@@ -57,7 +57,6 @@ struct Request {
 
 struct Response {
     nemesis::DiskCounters counters{};  ///< Its losses are those of this request alone.
-    std::int64_t files_truncated = 0;
     std::int64_t syncs_held = 0;
     std::int64_t ms_since_error = -1;  ///< The latest injected one of this process; -1: none.
     bool in_use = false;               ///< The node has changed a file after its startup.

@@ -1,7 +1,7 @@
 """Makes seeded sequences of system calls, and prints each call with its result or error.
 
 Usage: calls.py DIRECTORY TASK...
-A task is `tree`, which prints what the directory contains, or FAMILY:FIRST_SEED:COUNT.
+A task is `tree`, which prints what the directory contains, `signals`, or FAMILY:FIRST_SEED:COUNT.
 
 The output leaves out whatever differs between kernels, file systems or runs: ports, times, the order of listings and
 events, and the size of buffers. Paths stay below DIRECTORY, and sockets connect only to those that the program holds.
@@ -15,6 +15,7 @@ import mmap
 import os
 import random
 import select
+import signal
 import socket
 import stat
 import struct
@@ -599,13 +600,88 @@ class Tcp(Unix):
         self.call(libc, "setsockopt", self.descriptor(), socket.SOL_SOCKET, socket.SO_LINGER, abort, len(abort))
 
 
+def outcome(name, *arguments):
+    try:
+        return libc(name, *arguments)
+    except OSError as error:
+        return errno.errorcode[error.errno]
+
+
+def during_signals(name, *arguments, release=None):
+    """Another thread signals the process until the call returns, or three times before it releases the call."""
+    returned = threading.Event()
+
+    def disturb():
+        signal.pthread_sigmask(signal.SIG_BLOCK, [signal.SIGUSR1])
+        sent = 0
+        while not returned.wait(0.001):
+            os.kill(os.getpid(), signal.SIGUSR1)
+            if (sent := sent + 1) == 3 and release:
+                release()
+
+    thread = threading.Thread(target=disturb)
+    thread.start()
+    result = outcome(name, *arguments)
+    returned.set()
+    thread.join()
+    return f"{name} = {result}"
+
+
+def signals():
+    """The wakeup descriptor counts the runs of the C handler."""
+    (handled, wakeup), (reader, writer), (near, _far) = os.pipe2(os.O_NONBLOCK), os.pipe(), socket.socketpair()
+    signal.signal(signal.SIGUSR1, lambda *_: None)
+    signal.set_wakeup_fd(wakeup)
+    near.setsockopt(socket.SOL_SOCKET, socket.SO_RCVTIMEO, struct.pack("2q", 3600, 0))
+    epoll, buffer, hour = select.epoll(), ctypes.create_string_buffer(128), struct.pack("2q", 3600, 0)
+    nothing, only = bytes(128), (1 << signal.SIGUSR1 - 1).to_bytes(128, "little")
+    for restarts in (False, True):
+        signal.siginterrupt(signal.SIGUSR1, not restarts)
+        yield during_signals("read", reader, buffer, 1, release=restarts and (lambda: os.write(writer, b"x")))
+        for call in [("recv", near.fileno(), buffer, 1, 0), ("poll", None, 0, -1), ("pause",),
+                     ("epoll_wait", epoll.fileno(), buffer, 1, -1), ("sigtimedwait", nothing, None, hour)]:
+            yield during_signals(*call)
+        yield during_signals("nanosleep", hour, buffer), 3000 < struct.unpack_from("q", buffer)[0] <= 3600
+        wanted = ctypes.create_string_buffer((1 << reader).to_bytes(128, "little"))
+        yield during_signals("select", reader + 1, wanted, None, None, None), any(wanted.raw)
+
+    signal.pthread_sigmask(signal.SIG_BLOCK, [signal.SIGUSR1])
+    source = libc("signalfd", -1, only, os.O_NONBLOCK)
+    os.read(handled, 1 << 16)
+    for call in [("ppoll", None, 0, hour, nothing), ("pselect", 0, None, None, None, hour, nothing),
+                 ("epoll_pwait", epoll.fileno(), buffer, 1, -1, nothing), ("sigsuspend", nothing),
+                 ("ppoll", None, 0, struct.pack("2q", 0, 1000), only), ("sigtimedwait", only, buffer, hour),
+                 ("read", source, buffer, 128)]:
+        for _ in range(2):
+            os.kill(os.getpid(), signal.SIGUSR1)
+        yield poll([source]), unread(handled), outcome(*call), unread(handled), signal.sigpending(), poll([source])
+    yield struct.unpack_from("3i", buffer), outcome("read", source, buffer, 128)
+    yield during_signals("sigwaitinfo", only, None)
+
+    # A thread that does not block the signal takes it.
+    def accept():
+        signal.pthread_sigmask(signal.SIG_UNBLOCK, [signal.SIGUSR1])
+        os.read(reader, 1)
+
+    os.kill(os.getpid(), signal.SIGUSR1)
+    os.read(handled, 1 << 16)
+    thread = threading.Thread(target=accept)
+    thread.start()
+    for send_again in (lambda: signal.pthread_kill(thread.ident, signal.SIGUSR1), lambda: os.write(writer, b"x")):
+        yield poll([handled], select.POLLIN, None), os.read(handled, 9)
+        send_again()
+    thread.join()
+    signal.raise_signal(signal.SIGUSR1)
+    yield signal.sigpending(), signal.pthread_sigmask(signal.SIG_UNBLOCK, [signal.SIGUSR1]), unread(handled)
+
+
 def main(directory, *tasks):
     os.sched_setaffinity(0, {min(os.sched_getaffinity(0))})  # See Tcp.settle.
     lines = []
     for task in tasks:
         os.chdir(directory)
-        if task == "tree":
-            lines += (f"tree: {line}" for line in tree())
+        if fixed := {"tree": tree, "signals": signals}.get(task):
+            lines += (f"{task}: {line}" for line in fixed())
             continue
         family, first, count = task.split(":")
         for seed in range(int(first), int(first) + int(count)):

@@ -102,6 +102,9 @@ class Kernel(unittest.TestCase):
     def test_waits(self):
         self.compare("waits:0:30", "EAGAIN EBADF EEXIST EINVAL ELOOP ENOENT EPIPE")
 
+    def test_signals(self):
+        self.compare("signals", "EINTR 1")
+
     def test_a_process_id_may_equal_the_upper_half_of_a_pointer(self):
         prefix = ["/usr/bin/setarch", "-R", "unshare", "-Urpf", "--mount-proc", "sh", "-ec",
                   'echo 32766 >/proc/sys/kernel/ns_last_pid; "$@"; exit', "sh"]
