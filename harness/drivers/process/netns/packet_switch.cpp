@@ -9,6 +9,7 @@
 #include <boost/asio/posix/stream_descriptor.hpp>
 #include <fmt/format.h>
 
+#include "harness/drivers/process/netns/tcp_segment.hpp"
 #include "harness/support/failure.hpp"
 #include "harness/support/os/timer.hpp"
 
@@ -26,16 +27,8 @@ constexpr int frames_in_a_row = 64;
 }  // namespace
 
 bool is_bare_acknowledgement(std::string_view frame) {
-    const auto byte = [frame](std::size_t at) -> std::size_t {
-        return at < frame.size() ? static_cast<unsigned char>(frame[at]) : 0U;
-    };
-    const auto word = [&byte](std::size_t at) { return byte(at) << 8U | byte(at + 1); };
-    // The offsets are those of RFC 791 and RFC 9293.
-    constexpr std::size_t ip = 14;
-    const std::size_t tcp = ip + 4 * (byte(ip) & 0x0FU);
-    const std::size_t data = tcp + 4 * (byte(tcp + 12) >> 4U);
-    const bool is_tcp = word(ip - 2) == 0x0800 && byte(ip + 9) == 6;
-    return is_tcp && byte(tcp + 13) == 0x10 && data == ip + word(ip + 2);
+    const std::optional<TcpSegment> segment = read_tcp_segment(frame);
+    return segment && segment->flags == TcpSegment::ack && segment->data.empty();
 }
 
 /// One direction between two nodes.
