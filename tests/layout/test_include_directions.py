@@ -79,7 +79,7 @@ for level in (["/clock_shim", "/disk_shim", "/volume"], ["/node", "/disk_server"
     below = below | {"harness/drivers/process" + part for part in level}
 # The proxy decodes and logs peer messages as the simulator does.
 MAY_INCLUDE["harness/drivers/process/socket"] = MAY_INCLUDE["harness/drivers/process/socket"] | {"harness/systems/messages", "raft"}
-for part in ("stdio", "service"):
+for part in ("link", "stdio", "service"):
     MAY_INCLUDE["harness/drivers/process/" + part] = MAY_INCLUDE["harness/drivers/process/" + part] | {
         "harness/systems/dialect", "harness/systems/messages"}
 # The simulator of unchanged programs joins the lock-step driver and the clients of real services.

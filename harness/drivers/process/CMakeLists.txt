@@ -9,6 +9,7 @@ squall_library(
           link/link_queue.cpp
           link/link_thread.cpp
           link/members_operator.cpp
+          link/wire_observer.cpp
           live_judging.cpp
           netns/network_cable.cpp
           netns/node_network.cpp
@@ -70,7 +71,6 @@ squall_library(
           stdio/stdio_links.cpp
           stdio/stdio_members.cpp
           stdio/stdio_node.cpp
-          stdio/stdio_observer.cpp
           stdio/stdio_pipes.cpp
           stdio/stdio_wiring.cpp
           teardown.cpp

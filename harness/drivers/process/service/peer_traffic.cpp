@@ -92,11 +92,11 @@ void PeerTraffic::node_starts(NodeId node) {
     const std::scoped_lock lock(mutex_);
     if (!ended_) {
         starts_[node].push_back(events_.size());
-        events_.push_back({.other = [node](StdioObserver& rules) { rules.started(node); }});
+        events_.push_back({.other = [node](WireObserver& rules) { rules.started(node); }});
     }
 }
 
-void PeerTraffic::note(std::function<void(StdioObserver&)> event) {
+void PeerTraffic::note(std::function<void(WireObserver&)> event) {
     const std::scoped_lock lock(mutex_);
     if (!ended_) {
         events_.push_back({.other = std::move(event)});
@@ -130,14 +130,14 @@ bool PeerTraffic::find_messages(const std::atomic<int>* stop_requests) {
     return found;
 }
 
-void PeerTraffic::send(Event& event, Time time, StdioObserver& observer) {
+void PeerTraffic::send(Event& event, Time time, WireObserver& observer) {
     for (std::size_t i = event.decoded.size(); i < event.frames.size(); ++i) {
         const std::string line = fmt::format(R"({{"body":{}}})", event.frames[i].body);
         event.decoded.push_back(observer.sent(event.place.from, event.place.to, line, time));
     }
 }
 
-void PeerTraffic::deliver(Event& event, Time time, StdioObserver& observer) {
+void PeerTraffic::deliver(Event& event, Time time, WireObserver& observer) {
     constexpr std::size_t type_bytes_max = 40;
     send(event, time, observer);
     for (std::size_t i = 0; i < event.frames.size(); ++i) {
@@ -172,7 +172,7 @@ void PeerTraffic::conclude(Time origin, const std::atomic<int>* stop_requests, R
     }
     checker::rules::Setup setup = dialect::setup_for(plan_);
     setup.members = services::may_grow(plan_) ? checker::rules::Members::unknown : setup.members;
-    StdioObserver observer(plan_, std::move(setup), false);
+    WireObserver observer(plan_, std::move(setup), false);
     observer.begin(origin);
     Time time{};
     for (Event& event : events_) {

@@ -13,8 +13,8 @@
 #include <string>
 #include <vector>
 
+#include "harness/drivers/process/link/wire_observer.hpp"
 #include "harness/drivers/process/service/tcp_streams.hpp"
-#include "harness/drivers/process/stdio/stdio_observer.hpp"
 #include "harness/support/os/child.hpp"
 
 namespace squall::harness::process {
@@ -33,7 +33,7 @@ class PeerTraffic {
     /// Call it before the process exists.
     void node_starts(NodeId node);
     /// Records any other event for the rules.
-    void note(std::function<void(StdioObserver&)> event);
+    void note(std::function<void(WireObserver&)> event);
 
     /// Decodes the recording. A broken decoder makes the run void. `origin` is the run's time 0 on
     /// the monotonic clock. A further one of `stop_requests`, which may be null, ends the decoding.
@@ -43,7 +43,7 @@ class PeerTraffic {
 
   private:
     struct Event {
-        std::function<void(StdioObserver&)> other{};  ///< If it is empty, bytes have arrived.
+        std::function<void(WireObserver&)> other{};  ///< If it is empty, bytes have arrived.
         StreamPlace place{};
         Time time{};
         std::string bytes{};
@@ -59,8 +59,8 @@ class PeerTraffic {
     };
 
     bool find_messages(const std::atomic<int>* stop_requests);
-    static void send(Event& event, Time time, StdioObserver& observer);
-    void deliver(Event& event, Time time, StdioObserver& observer);
+    static void send(Event& event, Time time, WireObserver& observer);
+    void deliver(Event& event, Time time, WireObserver& observer);
 
     const Plan& plan_;
     std::optional<os::Command> decoder_;

@@ -182,15 +182,14 @@ class ServiceWiring final : public Wiring {
     [[nodiscard]] bool may_end(NodeId node) const override { return control_.is_away(node); }
 
     void begin_fault(FaultId id, const nemesis::Fault& fault) override {
-        traffic_.note([fault](StdioObserver& observer) { observer.fault_began(fault); });
+        traffic_.note([fault](WireObserver& observer) { observer.fault_began(fault); });
         control_.begin_fault(id, fault);
     }
 
     void heal_fault(FaultId id) override { control_.heal_fault(id); }
 
     void on_clock(NodeId node, bool faulty) override {
-        traffic_.note(
-            [node, faulty](StdioObserver& observer) { observer.clock_set(node, faulty); });
+        traffic_.note([node, faulty](WireObserver& observer) { observer.clock_set(node, faulty); });
     }
 
     void begin(Time origin) override {
@@ -248,7 +247,7 @@ class ServiceWiring final : public Wiring {
 
   private:
     void note_lost_state(NodeId node) {
-        traffic_.note([node](StdioObserver& observer) { observer.rules().lost_state(node); });
+        traffic_.note([node](WireObserver& observer) { observer.rules().lost_state(node); });
     }
 
     /// Runs a command to its end. Returns the problem, or nothing. Throws Failure.

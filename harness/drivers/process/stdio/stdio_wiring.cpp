@@ -9,11 +9,11 @@
 #include <boost/asio/post.hpp>
 #include <fmt/format.h>
 
+#include "harness/drivers/process/link/wire_observer.hpp"
 #include "harness/drivers/process/stdio/service_link.hpp"
 #include "harness/drivers/process/stdio/stdio_links.hpp"
 #include "harness/drivers/process/stdio/stdio_members.hpp"
 #include "harness/drivers/process/stdio/stdio_node.hpp"
-#include "harness/drivers/process/stdio/stdio_observer.hpp"
 #include "harness/support/os/timer.hpp"
 #include "harness/systems/maelstrom/exchange.hpp"
 #include "harness/systems/maelstrom/members.hpp"
@@ -315,7 +315,9 @@ class StdioWiring final : public Wiring {
             breaches_.add(from, Breach::flood, {});
             return;
         }
-        links_.send(link, type, message, observer_.carry(link, type, message, nodes_.at(to)));
+        links_.send(link, type, message, observer_.carry(link, type, message, [this, to] {
+            return nodes_.at(to).alive();
+        }));
     }
 
     void deliver(NodeId to, std::string_view bytes) {
@@ -413,7 +415,7 @@ class StdioWiring final : public Wiring {
     maelstrom::Exchange exchange_;
     maelstrom::BreachLog breaches_;
     StdioLinks links_;
-    StdioObserver observer_{plan_, dialect::setup_for(plan_), true};
+    WireObserver observer_{plan_, dialect::setup_for(plan_), true};
     ServiceLink services_;
     asio::steady_timer look_timer_;
     std::map<NodeId, StdioNode> nodes_;

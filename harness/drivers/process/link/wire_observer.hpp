@@ -1,6 +1,8 @@
-// Reports the events of the router to Raft's rules, and logs the messages for diagrams.
+// Reports the messages and faults of a real program or service to Raft's rules, and logs the
+// messages for diagrams.
 #pragma once
 
+#include <functional>
 #include <map>
 #include <optional>
 #include <set>
@@ -8,26 +10,25 @@
 #include <vector>
 
 #include "harness/drivers/process/link/link_queue.hpp"
-#include "harness/drivers/process/stdio/stdio_node.hpp"
 #include "harness/systems/dialect/observer.hpp"
 #include "harness/systems/maelstrom/exchange.hpp"
 #include "harness/systems/messages/message_log.hpp"
 
 namespace squall::harness::process {
 
-class StdioObserver : public dialect::Observer {
+class WireObserver : public dialect::Observer {
   public:
     /// The arguments are those of the Observer.
-    StdioObserver(const Plan& plan, checker::rules::Setup setup, bool timed);
+    WireObserver(const Plan& plan, checker::rules::Setup setup, bool timed);
 
     /// `origin` is the run's time 0 on the monotonic clock. Earlier messages get that time.
     void begin(Time origin);
 
-    /// Returns the callback for the link. This object and `receiver` must outlive its calls.
+    /// Returns the callback for the link. This object must outlive its calls.
     [[nodiscard]] LinkQueue::OnEnd carry(nemesis::Link link,
                                          std::string_view type,
                                          std::string_view line,
-                                         const StdioNode& receiver);
+                                         std::function<bool()> receiver_alive);
 
     void fault_began(const nemesis::Fault& fault);
     void clock_set(NodeId node, bool faulty);

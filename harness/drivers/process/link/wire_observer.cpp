@@ -1,4 +1,4 @@
-#include "harness/drivers/process/stdio/stdio_observer.hpp"
+#include "harness/drivers/process/link/wire_observer.hpp"
 
 #include <chrono>
 #include <memory>
@@ -9,7 +9,7 @@
 
 namespace squall::harness::process {
 
-StdioObserver::StdioObserver(const Plan& plan, checker::rules::Setup setup, bool timed)
+WireObserver::WireObserver(const Plan& plan, checker::rules::Setup setup, bool timed)
     : Observer(plan, std::move(setup), timed), nodes_(plan.nodes) {
     // The clock of the run stands still until it begins, so no rule may measure time yet.
     for (NodeId node = 1; node <= nodes_; ++node) {
@@ -17,14 +17,14 @@ StdioObserver::StdioObserver(const Plan& plan, checker::rules::Setup setup, bool
     }
 }
 
-void StdioObserver::begin(Time origin) {
+void WireObserver::begin(Time origin) {
     origin_ = origin;
     for (NodeId node = 1; node <= nodes_; ++node) {
         clock_set(node, false);
     }
 }
 
-void StdioObserver::fault_began(const nemesis::Fault& fault) {
+void WireObserver::fault_began(const nemesis::Fault& fault) {
     if (const auto* power = std::get_if<nemesis::PowerFault>(&fault.action);
         power != nullptr && power->corrupts()) {
         for (const NodeId node : power->nodes) {
@@ -43,18 +43,18 @@ void StdioObserver::fault_began(const nemesis::Fault& fault) {
     }
 }
 
-void StdioObserver::clock_set(NodeId node, bool faulty) {
+void WireObserver::clock_set(NodeId node, bool faulty) {
     rules().clock_fault(node, faulty || failed_disks_.contains(node));
 }
 
-Time StdioObserver::now() const {
+Time WireObserver::now() const {
     return origin_ ? std::chrono::steady_clock::now().time_since_epoch() - *origin_ : Time{};
 }
 
-LinkQueue::OnEnd StdioObserver::carry(nemesis::Link link,
-                                      std::string_view type,
-                                      std::string_view line,
-                                      const StdioNode& receiver) {
+LinkQueue::OnEnd WireObserver::carry(nemesis::Link link,
+                                     std::string_view type,
+                                     std::string_view line,
+                                     std::function<bool()> receiver_alive) {
     constexpr std::size_t type_bytes_max = 40;
     const Time at = now();
     const dialect::Decoded decoded = sent(link.from, link.to, line, at);
@@ -66,18 +66,17 @@ LinkQueue::OnEnd StdioObserver::carry(nemesis::Link link,
     // Copies share the id, and the log shows the first of them.
     const auto id = std::make_shared<sim::MessageLog::Id>(
         origin_ || !logged.opaque() ? log_.add(at, std::move(logged)) : 0);
-    return [this, link, decoded, id, at, &receiver](Fate fate) {
+    return [this, link, decoded, id, at, alive = std::move(receiver_alive)](Fate fate) {
         const bool comes = fate == Fate::arrived;
-        if (comes && receiver.alive()) {
+        if (comes && alive()) {
             delivered(link.from, link.to, decoded);
         }
-        log_.ended(comes ? now() : at,
-                   std::exchange(*id, 0),
-                   comes && !receiver.alive() ? Fate::nobody : fate);
+        log_.ended(
+            comes ? now() : at, std::exchange(*id, 0), comes && !alive() ? Fate::nobody : fate);
     };
 }
 
-void StdioObserver::request_written(const maelstrom::Exchange::Send& request) {
+void WireObserver::request_written(const maelstrom::Exchange::Send& request) {
     if (dialect::value_at(request.line, "body.type") == R"("read")") {
         request_ended(request.op, false);
         reads_[request.op] = request.node;
@@ -85,7 +84,7 @@ void StdioObserver::request_written(const maelstrom::Exchange::Send& request) {
     }
 }
 
-void StdioObserver::request_ended(OpId op, bool served) {
+void WireObserver::request_ended(OpId op, bool served) {
     if (const auto read = reads_.extract(op)) {
         rules().read_ended(read.mapped(), op, served);
     }
