@@ -3,11 +3,15 @@
 #pragma once
 
 #include <span>
+#include <string_view>
 
 #include "history/event.hpp"
 #include "history/notes.hpp"
 
 namespace squall::harness {
+
+/// Begins the remark that says up to when Raft's rules were checked. Reports repeat it beside them.
+inline constexpr std::string_view rules_cut_short = "the rules were checked only in the first ";
 
 [[nodiscard]] history::Note stop_at_violation();
 

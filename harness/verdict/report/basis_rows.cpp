@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include "harness/run/early_end.hpp"
 #include "harness/run/node_names.hpp"
 #include "harness/support/shell_word.hpp"
 #include "harness/verdict/report/words.hpp"
@@ -124,6 +125,11 @@ std::vector<BasisRow> basis_rows(const Results& results) {
     }
     if (!basis.rules.empty()) {
         rows.push_back({"rules", rules_summary(basis.rules)});
+        for (const std::string& remark : results.remarks) {
+            if (remark.starts_with(rules_cut_short)) {
+                rows.back().text.insert(0, remark.substr(0, remark.find(',')) + ": ");
+            }
+        }
     }
     if (basis.exposure && !basis.exposure->by_class.empty()) {
         rows.push_back({"exposure", exposure_words(*basis.exposure)});

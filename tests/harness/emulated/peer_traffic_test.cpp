@@ -6,6 +6,8 @@
 #include <fmt/format.h>
 #include <gtest/gtest.h>
 
+#include "harness/verdict/report/basis_rows.hpp"
+
 namespace squall::harness::process {
 namespace {
 
@@ -113,6 +115,49 @@ TEST(PeerTraffic, StopsTheRulesAtAConnectionThatItCannotRead) {
     EXPECT_NE(checker::worst(record.trace_checks), checker::Verdict::invalid);
     EXPECT_GT(
         std::ranges::count(record.rules, undecoded_connections, &checker::RuleStatus::missing), 0);
+}
+
+/// In each second, n1 grants a vote with 10 KiB of padding. The tenth is its second one in a term.
+/// Returns the worst verdict and the row about the rules.
+std::pair<checker::Verdict, std::string> after_ten_votes(std::size_t bytes_max,
+                                                         Duration decoding_step) {
+    RunRecord record;
+    record.plan.nodes = 3;
+    Time now{};
+    Duration step{};
+    PeerTraffic traffic(record.plan, bytes_max, [&] { return now += step; });
+    for (std::uint32_t i = 1; i <= 10; ++i) {
+        now = std::chrono::seconds(i);
+        const NodeId candidate = i < 10 ? 2 : 3;
+        const auto message = [i](std::string_view kind) {
+            return fmt::format(
+                R"({{"raft":{{"kind":"{}","term":{},"log_index":0,"log_term":0,"granted":true}}}}{:5120})",
+                kind,
+                std::min(i, 9U),
+                "");
+        };
+        traffic.frame_arrives({candidate, 1}, tcp_frame(i, 0, syn_flag, message("vote_request")));
+        traffic.frame_arrives({1, candidate}, tcp_frame(i, 0, syn_flag, message("vote_response")));
+    }
+    step = decoding_step;
+    traffic.conclude({}, nullptr, record);
+    Results results;
+    results.remarks = record.remarks;
+    results.basis.emplace().rules = record.rules;
+    const auto rows = report::basis_rows(results);
+    return {checker::worst(record.trace_checks),
+            std::ranges::find(rows, "rules", &report::BasisRow::label)->text};
+}
+
+TEST(PeerTraffic, SaysUpToWhenItsLimitsLetTheRulesBeChecked) {
+    const auto [whole, plain] = after_ten_votes(SIZE_MAX, {});
+    EXPECT_EQ(whole, checker::Verdict::invalid);
+    EXPECT_EQ(plain.find("only in the first"), std::string::npos);
+    for (const auto& [verdict, row] :
+         {after_ten_votes(50'000, {}), after_ten_votes(SIZE_MAX, std::chrono::seconds(3))}) {
+        EXPECT_EQ(verdict, checker::Verdict::valid);
+        EXPECT_NE(row.find("checked only in the first 5.0 s"), std::string::npos) << row;
+    }
 }
 
 }  // namespace

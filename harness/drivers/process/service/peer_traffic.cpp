@@ -8,6 +8,7 @@
 
 #include "harness/drivers/process/service/hook_command.hpp"
 #include "harness/drivers/process/service/service_runtime.hpp"
+#include "harness/run/early_end.hpp"
 #include "harness/support/failure.hpp"
 #include "harness/systems/dialect/mapping.hpp"
 #include "history/assert.hpp"
@@ -16,7 +17,6 @@ namespace squall::harness::process {
 
 namespace {
 
-constexpr std::size_t recorded_bytes_max = std::size_t{256} << 20U;
 constexpr auto decoding_time_max = std::chrono::seconds(30);
 
 /// Runs the user's decoder on an io_context of its own.
@@ -49,8 +49,11 @@ class Decoder {
 
 }  // namespace
 
-PeerTraffic::PeerTraffic(const Plan& plan)
-    : plan_(plan), ended_(!dialect::read_mapping(plan.message_mapping, "message_mapping").decode) {}
+PeerTraffic::PeerTraffic(const Plan& plan, std::size_t bytes_max, std::function<Time()> clock)
+    : plan_(plan),
+      bytes_max_(bytes_max),
+      clock_(std::move(clock)),
+      ended_(!dialect::read_mapping(plan.message_mapping, "message_mapping").decode) {}
 
 void PeerTraffic::use_decoder(os::Command command) {
     const std::scoped_lock lock(mutex_);
@@ -81,11 +84,10 @@ void PeerTraffic::frame_arrives(nemesis::Link link, std::string_view frame) {
             events_[starts[sender.life]].late.push_back(events_.size());
         }
         recorded_bytes_ += sizeof(Event) + progress.bytes.size();
-        events_.push_back({.place = progress.place,
-                           .time = std::chrono::steady_clock::now().time_since_epoch(),
-                           .bytes = std::move(progress.bytes)});
+        events_.push_back(
+            {.place = progress.place, .time = clock_(), .bytes = std::move(progress.bytes)});
     }
-    ended_ = incomplete_ = recorded_bytes_ + streams_.waiting_bytes() > recorded_bytes_max;
+    ended_ = incomplete_ = recorded_bytes_ + streams_.waiting_bytes() > bytes_max_;
 }
 
 void PeerTraffic::node_starts(NodeId node) {
@@ -105,14 +107,14 @@ void PeerTraffic::note(std::function<void(WireObserver&)> event) {
 
 /// Returns whether there are any. Drops the events for which there is no time.
 bool PeerTraffic::find_messages(const std::atomic<int>* stop_requests) {
-    const auto deadline = std::chrono::steady_clock::now() + decoding_time_max;
+    const Time deadline = clock_() + decoding_time_max;
     const int earlier_requests = stop_requests == nullptr ? 0 : stop_requests->load();
     std::optional<Decoder> decoder;
     std::map<std::uint64_t, JsonFramer> framers;
     bool found = false;
     for (std::size_t i = 0; i < events_.size(); ++i) {
         Event& event = events_[i];
-        if (std::chrono::steady_clock::now() > deadline ||
+        if (clock_() > deadline ||
             (stop_requests != nullptr && *stop_requests > earlier_requests)) {
             events_.resize(i);
             incomplete_ = true;
@@ -186,9 +188,10 @@ void PeerTraffic::conclude(Time origin, const std::atomic<int>* stop_requests, R
     }
     observer.conclude(record);
     if (incomplete_) {
-        record.remarks.push_back(fmt::format(
-            "the rules saw only the first {:.0f} s; Squall decodes at most 256 MiB, for 30 s",
-            history::to_seconds(time)));
+        record.remarks.push_back(
+            fmt::format("{}{:.1f} s of the run, because Squall decodes at most 256 MiB, for 30 s",
+                        rules_cut_short,
+                        history::to_seconds(time)));
     }
 }
 

@@ -7,6 +7,7 @@
 #pragma once
 
 #include <atomic>
+#include <chrono>
 #include <functional>
 #include <map>
 #include <mutex>
@@ -22,8 +23,13 @@ namespace squall::harness::process {
 /// The recording calls may come from any thread.
 class PeerTraffic {
   public:
-    /// `plan` must outlive it.
-    explicit PeerTraffic(const Plan& plan);
+    /// `plan` must outlive it. `clock` is the monotonic one.
+    explicit PeerTraffic(
+        const Plan& plan,
+        std::size_t bytes_max = std::size_t{256} << 20U,
+        std::function<Time()> clock = [] {
+            return std::chrono::steady_clock::now().time_since_epoch();
+        });
 
     /// Call it before any node starts. Without a decoder, only JSON objects are messages.
     void use_decoder(os::Command command);
@@ -63,6 +69,8 @@ class PeerTraffic {
     void deliver(Event& event, Time time, WireObserver& observer);
 
     const Plan& plan_;
+    std::size_t bytes_max_;
+    std::function<Time()> clock_;
     std::optional<os::Command> decoder_;
     std::mutex mutex_;
     TcpStreams streams_;
