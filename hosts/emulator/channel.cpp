@@ -15,6 +15,8 @@ namespace {
 
 constexpr std::size_t input_piece_bytes = std::size_t{64} << 10U;
 constexpr std::size_t last_words_bytes = std::size_t{4} << 10U;
+/// Squall takes 64 MiB from one step, and base64 adds a third to the program's bytes.
+constexpr std::size_t step_bytes_max = std::size_t{63} << 20U;
 
 Incarnation self;
 
@@ -74,6 +76,11 @@ void add_line(std::string_view dest,
               std::string_view connection,
               std::string_view type,
               std::string_view fields) {
+    if (effects.size() + fields.size() > step_bytes_max) {
+        effects = log = unsent.bytes = "";
+        reach_limit("wrote or sent more than 47 MiB without waiting",
+                    "write smaller pieces and sync each, or test real processes with squall run");
+    }
     effects.append(R"({"src":")").append(self.name).append(R"(","dest":")").append(dest);
     if (!connection.empty()) {
         effects.append(R"(","conn":")").append(connection);

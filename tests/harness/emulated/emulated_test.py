@@ -98,7 +98,8 @@ class Programs(Store):
     def test_an_unsupported_call_is_unknown_and_named(self):
         target = self.folder / "outside"
         for defect, words in [("fork", "called clone to start a child process"), ("call", "called link, which"),
-                              ("flag", "called openat with the flags 0x2000"), ("outside", f"to change {target}")]:
+                              ("flag", "called openat with the flags 0x2000"), ("outside", f"to change {target}"),
+                              ("huge", "wrote or sent more than 47 MiB without waiting")]:
             with self.subTest(defect):
                 output = self.threaded(2, defect, "--faults none", target)
                 self.assertRegex(output, r"UNKNOWN: protocol: a limit of the simulator .* of n1")

@@ -96,6 +96,7 @@ MISDEEDS = {
     "foreign-state": lambda: print(Path("/proc/self/maps").read_text(), file=sys.stderr),
     "uptime": lambda: (os.chdir("/"), print("uptime:", os.path.exists("proc/./uptime"), time.monotonic() > 3600,
                                             os.getuid(), os.getresgid(), file=sys.stderr)),
+    "huge": lambda: os.write(JOURNAL, bytes(48 << 20)),
     "spin": spin,
     "poll": poll,
     "dial": dial,
