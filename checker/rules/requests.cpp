@@ -87,6 +87,12 @@ Pairing Requests::pair(const Message& response) const {
     if (response.kind == Kind::append_response && !response.granted && delayed && !earlier_term) {
         return pairing;
     }
+    // Some Rafts grant a request without adopting its term, so a later one may fit as well.
+    if (const Key last = key_of(response, response.to, std::numeric_limits<Term>::max());
+        response.kind == Kind::vote_response && earlier_term &&
+        end != requests_.upper_bound(last)) {
+        return pairing;
+    }
     if (earlier_term) {
         for (auto each = begin; each != end; ++each) {
             pairing.possible.push_back(&each->second);

@@ -23,6 +23,22 @@ TEST(MessageRules, AVoteMayOnlyBeRepeated) {
     });
 }
 
+TEST(MessageRules, AVoteThatMayGrantALaterRequestIsNotForAnEarlierTerm) {
+    expect_rule("one-vote", [](Wire& w, bool bug) {
+        const auto without_token = [&w](const Message& message) {
+            w.rules.sent(message);
+            w.rules.delivered(message);
+        };
+        w.respond(w.ask(1, 3, 4, {1, 1}));
+        without_token({.kind = Kind::vote_request, .from = 2, .to = 3, .term = 4});
+        if (!bug) {
+            without_token({.kind = Kind::vote_request, .from = 2, .to = 3, .term = 8});
+        }
+        without_token(
+            {.kind = Kind::vote_response, .from = 3, .to = 2, .granted = true, .term = 7});
+    });
+}
+
 TEST(MessageRules, AWipedDiskExcusesASecondVote) {
     expect_rule("one-vote", [](Wire& w, bool bug) {
         w.respond(w.ask(1, 3, 2, {1, 1}));
