@@ -1,7 +1,7 @@
 """Makes seeded sequences of system calls, and prints each call with its result or error.
 
 Usage: calls.py DIRECTORY TASK...
-A task is `tree`, which prints what the directory contains, `signals`, or FAMILY:FIRST_SEED:COUNT.
+A task is `tree`, which prints what the directory contains, `signals`, `options`, or FAMILY:FIRST_SEED:COUNT.
 
 The output leaves out whatever differs between kernels, file systems or runs: ports, times, the order of listings and
 events, and the size of buffers. Paths stay below DIRECTORY, and sockets connect only to those that the program holds.
@@ -607,6 +607,18 @@ def outcome(name, *arguments):
         return errno.errorcode[error.errno]
 
 
+def options():
+    yield os.sched_getparam(0)
+    with socket.socket() as end:
+        one = struct.pack("i", 1)
+        for _ in range(2):
+            yield end.getsockopt(socket.SOL_SOCKET, socket.SO_RCVLOWAT)
+            yield outcome("setsockopt", end.fileno(), socket.SOL_SOCKET, socket.SO_RCVLOWAT, one, len(one))
+        # The emulator acts as a kernel without TCP_INQ, which must refuse it as it does an unknown option.
+        option = 36 if os.getcwd() == "/squall/data" else 9999
+        yield outcome("setsockopt", end.fileno(), socket.IPPROTO_TCP, option, one, len(one))
+
+
 def during_signals(name, *arguments, release=None):
     """Another thread signals the process until the call returns, or three times before it releases the call."""
     returned = threading.Event()
@@ -680,7 +692,7 @@ def main(directory, *tasks):
     lines = []
     for task in tasks:
         os.chdir(directory)
-        if fixed := {"tree": tree, "signals": signals}.get(task):
+        if fixed := {"tree": tree, "signals": signals, "options": options}.get(task):
             lines += (f"{task}: {line}" for line in fixed())
             continue
         family, first, count = task.split(":")

@@ -105,6 +105,9 @@ class Kernel(unittest.TestCase):
     def test_signals(self):
         self.compare("signals", "EINTR 1")
 
+    def test_options(self):
+        self.assert_same(on_kernel("options"), live("options")[0])
+
     def test_a_process_id_may_equal_the_upper_half_of_a_pointer(self):
         prefix = ["/usr/bin/setarch", "-R", "unshare", "-Urpf", "--mount-proc", "sh", "-ec",
                   'echo 32766 >/proc/sys/kernel/ns_last_pid; "$@"; exit', "sh"]
