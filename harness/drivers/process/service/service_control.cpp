@@ -130,6 +130,7 @@ void ServiceControl::change_command(NodeId node,
 }
 
 void ServiceControl::node_started(NodeId node) {
+    ended_.erase(node);
     logs_.begin_life(node);
     start_.started(node);
     if (members_) {
@@ -138,6 +139,7 @@ void ServiceControl::node_started(NodeId node) {
 }
 
 void ServiceControl::node_ended(NodeId node) {
+    ended_.insert(node);
     logs_.end_life(node);
     start_.ended(node);
 }
@@ -304,6 +306,8 @@ std::unique_ptr<ServiceTransport> ServiceControl::make_transport() {
 }
 
 void ServiceControl::tell(Observed observed) {
+    // A client program may respond "not leader" to a refused connection.
+    observed.up = observed.up && !ended_.contains(observed.node);
     observed.offers = {offers("read") && offers("write"),
                        offers("local-read"),
                        offers("digest"),

@@ -4,6 +4,7 @@
 
 #include <map>
 #include <memory>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -114,6 +115,7 @@ class ServiceControl {
     std::map<NodeId, std::vector<std::string>> join_;    ///< Arguments of first lives.
     std::map<NodeId, std::vector<std::string>> rejoin_;  ///< Arguments of nodes that were added.
     std::map<NodeId, std::shared_ptr<ServiceHooks::Call>> stops_;
+    std::set<NodeId> ended_;
 };
 
 }  // namespace squall::harness::process
