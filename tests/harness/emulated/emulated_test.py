@@ -25,7 +25,7 @@ value = "json"
 meaning = "json or length"
 [settings.defect]
 value = "none"
-meaning = "none or generous"
+meaning = "none, generous or usurping"
 [node]
 command = ["sh", "-c", 'exec "$0" "$@"', "{sys.executable}", "{HERE}/raft_service.py", "{{node}}", "{{config}}/hosts",
            "{{data}}", "{{framing}}", "{{defect}}"]
@@ -386,6 +386,13 @@ class RealTwin(Case):
         (self.folder / "decoder.py").write_text("print('[]')")
         self.assertRegex(self.service(3, "--faults none --set framing=length", table),
                          "peers.decoder is broken.*JSON object")
+
+    def test_a_rule_detects_a_leader_without_votes(self):
+        # Every run has an election, so the verdicts do not depend on timing.
+        (self.folder / "guess.toml").write_text("decode = true\n")
+        flags = "--faults none --message-mapping guess.toml"
+        self.assertRegex(self.service(0, flags), r"rules +[1-9]\d? of 32.*election-safety")
+        self.assertIn("election-quorum", self.service(1, f"{flags} --set defect=usurping"))
 
 
 if __name__ == "__main__":

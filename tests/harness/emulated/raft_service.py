@@ -1,6 +1,6 @@
 """The example Raft as a service, with TCP between its nodes and HTTP for clients:
 raft_service.py NODE CONFIG DATA FRAMING DEFECT. FRAMING is "json" or "length". With the defect "generous", it grants
-every vote."""
+every vote, and with "usurping", it counts a refusal as a vote, and votes only for a node that already leads."""
 import contextlib
 import json
 import os
@@ -45,6 +45,8 @@ def listen(port, handle):
 def hear_peer(stream):
     while text := stream.readline() if FRAMING == "json" else stream.read(int.from_bytes(stream.read(4), "big")):
         body = json.loads(text)
+        if DEFECT == "usurping" and body.get("role") == "candidate":
+            body["granted"] = True
         deliver(body.pop("sender"), body)
 
 
@@ -76,11 +78,18 @@ def hear_client(stream):
 
 
 def route():
+    held = {}
     for line in os.fdopen(from_raft):
         message = json.loads(line)
         if DEFECT == "generous" and message["body"]["type"] == "vote":
             message["body"]["granted"] = True
         box = outboxes.get(message["dest"]) or waiting.get(message["dest"])
+        if DEFECT == "usurping":
+            peer, body = message["dest"], message["body"]
+            if body.get("role") == "candidate":
+                held[peer], message["body"] = body, {**body, "granted": False}
+            elif body["type"] == "append_entries_ok" and peer in held:
+                box.put(held.pop(peer))
         if box:
             box.put(message["body"])
 
