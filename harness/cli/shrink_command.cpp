@@ -1,3 +1,4 @@
+#include <filesystem>
 #include <memory>
 #include <string>
 
@@ -63,6 +64,8 @@ int run(const Options& options) {
         failed->node_binary = options.node_binary;
         executor = std::make_unique<campaign::Processes>(
             campaign::NodeProgram{.node_binary = options.node_binary});
+    } else if (!failed->observed.plan.emulated_node.empty() && !options.node_binary.empty()) {
+        failed->observed.plan.emulated_node = std::filesystem::absolute(options.node_binary);
     }
     const bool fails = campaign::shrink_run(*executor, *failed, shrinking).confirmed.failed > 0;
     return exit_code(fails ? RunVerdict::invalid : RunVerdict::unknown);

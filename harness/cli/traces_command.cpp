@@ -16,6 +16,7 @@
 #include "harness/jobs/experiment/read_files.hpp"
 #include "harness/jobs/request/options.hpp"
 #include "harness/jobs/request/plan_check.hpp"
+#include "harness/run/trace_setup.hpp"
 #include "harness/support/failure.hpp"
 #include "harness/support/remark.hpp"
 #include "harness/verdict/judge/ignored_checks.hpp"
@@ -122,9 +123,7 @@ void follow_plan(const std::string& root, checker::TraceChecker& checker, Lenien
     }
     try {
         const Plan plan = experiment::read_plan(file.string());
-        if (plan.has(Ability::strict_traces)) {
-            checker.require_strict_conventions();
-        }
+        require_conventions(plan, checker);
         for (const std::string& name : plan.ignored_checks) {
             add_ignored(name, leniency.ignored);
         }

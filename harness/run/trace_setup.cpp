@@ -14,7 +14,7 @@ bool damages_disk(const nemesis::PlannedFault& fault) {
 
 }  // namespace
 
-void set_up_for(const Plan& plan, checker::TraceChecker& checker) {
+void require_conventions(const Plan& plan, checker::TraceChecker& checker) {
     if (plan.has(Ability::strict_traces)) {
         checker.require_strict_conventions();
     }
@@ -24,6 +24,10 @@ void set_up_for(const Plan& plan, checker::TraceChecker& checker) {
         std::ranges::count(plan.fault_classes, "corrupt") == 0) {
         checker.require_intact_disks();
     }
+}
+
+void set_up_for(const Plan& plan, checker::TraceChecker& checker) {
+    require_conventions(plan, checker);
     checker::Variants variants;
     variants.add(plan.variants);
     checker.allow(variants);

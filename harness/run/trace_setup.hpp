@@ -6,6 +6,9 @@
 
 namespace squall::harness {
 
+/// Passes on what the plan's system promises about its traces and disks.
+void require_conventions(const Plan& plan, checker::TraceChecker& checker);
+
 /// Passes on the plan's conventions, variants and ignored cases. Call it before the first record.
 void set_up_for(const Plan& plan, checker::TraceChecker& checker);
 

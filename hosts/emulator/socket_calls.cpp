@@ -24,8 +24,8 @@ struct Option {
     int initial;
 };
 
-/// These are kept for getsockopt. Only the timeouts, SO_LINGER and the reuse of addresses have an
-/// effect, since the protocol has no buffers, delays or probes to tune.
+/// These are kept for getsockopt. Only the timeouts (TCP_USER_TIMEOUT too), SO_LINGER and the reuse
+/// of addresses have an effect, since the protocol has no buffers, delays or probes to tune.
 constexpr int buffer_bytes = 212'992;
 constexpr auto known_options = std::to_array<Option>({
     {SOL_SOCKET, SO_REUSEADDR, 0},

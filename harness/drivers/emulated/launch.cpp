@@ -70,7 +70,7 @@ HostOffer offer_for(const Plan& plan) {
     HostOffer offer;
     offer.emulated = true;
     offer.workloads = {plan.workload};
-    offer.connections = plan.has(Ability::namespaces) || plan.has(Ability::own_raft);
+    offer.connections = plan.has(Ability::namespaces) || !plan.emulated_node.empty();
     offer.election_timeout = plan.timing.election_max;
     offer.faults.insert(offer.faults.end(),
                         {"stall", "stall:threads", "restart", "restore", "transfer"});

@@ -8,6 +8,7 @@
 #include <fmt/format.h>
 
 #include "checker/progress.hpp"
+#include "harness/drivers/process/node/trace_headers.hpp"
 #include "harness/drivers/process/teardown.hpp"
 #include "harness/run/trace_setup.hpp"
 #include "harness/support/failure.hpp"
@@ -59,6 +60,25 @@ void LoggingCluster::launch(lockstep::HostedNode& node, Launch program) {
     std::ranges::copy(std::views::keys(trace_files_[node.id()]),
                       std::back_inserter(program.earlier_traces));
     node.start(now_, {}, program_field(program));
+}
+
+/// A restored node cannot know that its earlier promises are void, but the trace checker must.
+void LoggingCluster::restored(NodeId id) {
+    std::optional<checker::TraceRecord> latest;
+    for (const auto& [name, file] : trace_files_[id]) {
+        std::istringstream in(file.text);
+        const std::vector<checker::TraceRecord> records = checker::load_trace(in, name).records;
+        if (!records.empty() && (!latest || records.back().incarnation > latest->incarnation)) {
+            latest = records.back();
+        }
+    }
+    if (latest) {
+        const std::uint64_t next =
+            std::max<std::uint64_t>(latest->incarnation, trace_files_[id].size()) + 1;
+        trace_files_[id].try_emplace(
+            fmt::format("trace-{}.jsonl", next),
+            TraceFile{process::replacement_trace(latest->node, next, now_), {now_, now_}});
+    }
 }
 
 void LoggingCluster::await(Time deadline, const std::function<std::string()>& why) {

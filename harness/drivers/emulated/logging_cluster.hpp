@@ -77,6 +77,8 @@ class LoggingCluster : public lockstep::HostedCluster {
         std::vector<Time> line_times;  ///< When each line was written.
     };
 
+    void restored(NodeId id) override;
+
     process::ServiceLogs* logs_ = nullptr;
     std::map<NodeId, std::map<std::string, TraceFile>> trace_files_;  ///< By name.
     std::map<FaultId, Restart> restarts_;

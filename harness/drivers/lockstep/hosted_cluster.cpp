@@ -78,6 +78,7 @@ void HostedCluster::start_node(NodeId id) {
     const auto& changed = faults_.changed_settings();
     if (backup == nemesis::BackupStep::restore) {
         owner.node.restore(now_, backup_);
+        restored(id);
     } else if (backup == nemesis::BackupStep::wipe) {
         owner.node.replace(now_, owner.node.server());
     }

@@ -73,6 +73,9 @@ class HostedCluster : public sim::VirtualWorld {
     void faults_changed() override;
 
     // The clusters of emulated programs override these.
+    /// The disk of a stopped node was replaced by a backup.
+    virtual void restored(NodeId /*id*/) {}
+
     /// Begins the node's next life, on the disk as it is.
     virtual void begin_life(HostedNode& node, const nemesis::ChangedSettings& changed) {
         node.start(now_, changed);

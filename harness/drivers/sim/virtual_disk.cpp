@@ -4,7 +4,6 @@
 #include <utility>
 
 #include "harness/drivers/sim/between.hpp"
-#include "history/assert.hpp"
 
 namespace squall::harness::sim {
 
@@ -196,10 +195,10 @@ void VirtualDisk::set_rule(Time now, const nemesis::DiskRule& rule) {
 void VirtualDisk::corrupt(const nemesis::PowerFault& loss) {
     for (std::uint32_t i = 0; i < loss.bit_flips + loss.truncations; ++i) {
         const bool truncates = i >= loss.bit_flips;
-        if (contents_ == nullptr) {
-            SQUALL_ASSERT(!truncates);
+        if (contents_ == nullptr && !truncates) {
             flip_a_bit();
-        } else if (contents_->corrupt(draw(Draw::flip), truncates, loss.any_file)) {
+        } else if (contents_ != nullptr &&
+                   contents_->corrupt(draw(Draw::flip), truncates, loss.any_file)) {
             ++(truncates ? counters_.files_truncated : counters_.bits_flipped);
         }
     }

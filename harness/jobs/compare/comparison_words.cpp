@@ -35,18 +35,17 @@ std::vector<std::string> sight_lines(const Comparison& comparison) {
                                           rate_words(rate))
                             : fmt::format("too few pairs for {} bugs", kind);
             };
-            lines.push_back(
-                fmt::format("{}: {}{}{}; detectable with {:.0f} % probability: {}; {}",
-                            word_of(tier),
-                            report::counted(sight.reached,
-                                            tier == Tier::simulation ? "independent pair" : "pair"),
-                            comparison.coverage.measures_reach() ? " that reached the change" : "",
-                            tier == Tier::processes && comparison.decider.total().patch_only > 0
-                                ? " and the runs of the patch alone"
-                                : "",
-                            comparison.decider.options().power * 100,
-                            convicted("safety", sight.safety),
-                            convicted("liveness", sight.service)));
+            lines.push_back(fmt::format(
+                "{}: {}{}{}; detectable with {:.0f} % probability: {}; {}",
+                word_of(tier),
+                report::counted(sight.reached,
+                                tier == Tier::simulation ? "independent pair" : "pair"),
+                comparison.coverage.measures_reach() ? " that reached the change" : "",
+                comparison.decider.total(tier).patch_only > 0 ? " and the runs of the patch alone"
+                                                              : "",
+                comparison.decider.options().power * 100,
+                convicted("safety", sight.safety),
+                convicted("liveness", sight.service)));
         }
     }
     return lines;

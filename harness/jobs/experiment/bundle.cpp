@@ -175,6 +175,9 @@ class BundleWriter {
     [[nodiscard]] Plan portable_plan(Plan plan) const {
         plan.program = portable_words(plan.program);
         plan.library.directory = fs::path(plan.library.directory).filename();
+        if (!plan.emulated_node.empty()) {
+            plan.emulated_node = own_node;
+        }
         plan.upgrade_from = portable_words(plan.upgrade_from);
         plan.model_program = portable_words(plan.model_program);
         plan.version_command = files_.relocated(secrets_.hidden_in(plan.version_command));

@@ -97,7 +97,7 @@ sim::Simulation simulate_host(const Plan& plan,
     const auto make_cluster = [&](sim::TraceFeed& traces, sim::MessageLog& messages) {
         auto made = !session.offer.emulated
                         ? std::make_unique<lockstep::HostedCluster>(plan, session, traces, messages)
-                    : plan.has(Ability::own_raft)
+                    : !plan.emulated_node.empty()
                         ? emulated::make_node_cluster(plan, session, traces, messages)
                     : !session.offer.connections
                         ? emulated::make_maelstrom_cluster(plan, session, traces, messages)

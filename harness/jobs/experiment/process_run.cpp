@@ -72,6 +72,9 @@ std::vector<std::string> node_command(const Plan& plan, const std::string& node_
     if (!plan.program.empty()) {
         return plan.program;
     }
+    if (node_binary.empty() && !plan.emulated_node.empty() && plan.emulated_node != own_node) {
+        return {plan.emulated_node};
+    }
     return {node_binary.empty() ? os::beside_own_program("raft-node") : node_binary};
 }
 

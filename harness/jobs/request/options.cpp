@@ -323,7 +323,7 @@ constexpr auto option_table = std::to_array<Option>({
     {.name = "emulate",
      .type = Type::toggle,
      .needs = {Ability::simulation, Ability::own_raft},
-     .works_with = every_source,
+     .works_with = swarm | like | replay,
      .group = system_group,
      .help = "Simulate the whole program raft-node with its threads, sockets and files, not only "
              "its core (docs/reference/emulator.md)"},

@@ -313,6 +313,12 @@ class Services(Case):
         self.squall(0, f"{flags} corrupt")
         self.assertIn("n3 exited: refused to start", self.read("history.jsonl"))
 
+    def test_a_restored_node_may_lose_the_entries_in_its_traces(self):
+        text = (SYSTEMS / "raft-node-service.toml").read_text().replace("{folder}", str(SYSTEMS))
+        (self.folder / "own.toml").write_text(text.replace("[node]\n", "[node]\nsurvives_restore = true\n"))
+        self.squall(0, "sim --system own.toml --seed 1 --nodes 3 --time-limit 5 --rate 20 --no-shrink --faults restore")
+        self.assertIn("lost-durable-entries", self.checks("valid"))
+
     def test_a_stop_hook_runs_or_is_left_out(self):
         hook = f'[node.stop]\ntimeout = "0.3s"\ncommand = ["{sys.executable}", "-Sc", "%s"]\n'
         stop = "import socket; socket.create_connection(('{host}', {client_port})).send(b'STOP\\\\n')"

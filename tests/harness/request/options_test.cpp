@@ -64,7 +64,8 @@ const Sample* sample_of(const Option& option) {
          {R"x("sed -u 'c{"'"state":0,"states":[0]'"}'")x",
           R"(['sed', '-u', 'c{"state":0,"states":[0]}'])"}},
         {"arguments", {"--fast 'a b'"}}};
-    constexpr std::array choosing{"system", "bin", "library", "library-version", "like", "plan"};
+    constexpr std::array choosing{
+        "system", "bin", "library", "library-version", "like", "plan", "emulate"};
     return std::ranges::count(choosing, option.name) > 0 ? nullptr : &samples.at(option.name);
 }
 

@@ -30,9 +30,23 @@ std::optional<history::NodeId> traced_number(const std::filesystem::path& file) 
     return number;
 }
 
+std::string replacement_trace(history::NodeId number,
+                              std::uint64_t incarnation,
+                              std::chrono::nanoseconds now) {
+    return fmt::format(R"({{"squall_trace":1,"node":{0},"inc":{1}}})"
+                       "\n"
+                       R"({{"seq":0,"t":{2},"node":{0},"inc":{1},"type":"init","term":0,"vote":0,)"
+                       R"("snapshot_term":0,"snapshot_index":0,"last_term":0,"last_index":0,)"
+                       R"("hash":"0000000000000000","replaced":true}})"
+                       "\n",
+                       number,
+                       incarnation,
+                       now.count());
+}
+
 void trace_replacement(const std::filesystem::path& directory) {
     std::filesystem::path file;
-    int incarnation = 0;
+    std::uint64_t incarnation = 0;
     std::optional<history::NodeId> number;
     do {
         file = directory / fmt::format("trace-{}.jsonl", ++incarnation);
@@ -44,15 +58,7 @@ void trace_replacement(const std::filesystem::path& directory) {
     }
     const std::chrono::nanoseconds now = std::chrono::steady_clock::now().time_since_epoch();
     std::ofstream out(file);
-    out << fmt::format(R"({{"squall_trace":1,"node":{0},"inc":{1}}})"
-                       "\n"
-                       R"({{"seq":0,"t":{2},"node":{0},"inc":{1},"type":"init","term":0,"vote":0,)"
-                       R"("snapshot_term":0,"snapshot_index":0,"last_term":0,"last_index":0,)"
-                       R"("hash":"0000000000000000","replaced":true}})"
-                       "\n",
-                       *number,
-                       incarnation,
-                       now.count());
+    out << replacement_trace(*number, incarnation, now);
     if (!out.flush()) {
         throw Failure("cannot write " + file.string());
     }

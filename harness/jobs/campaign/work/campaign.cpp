@@ -54,11 +54,15 @@ double processor_seconds() {
     return seconds;
 }
 
-CampaignPolicy policy_of(const CampaignOptions& options, bool simulated) {
+CampaignPolicy policy_of(const CampaignOptions& options, bool simulated, bool emulated) {
     CampaignPolicy policy = !simulated && options.hunts() ? policies::real_search
                             : options.repeat > 0          ? policies::repeats
                             : simulated                   ? policies::simulated_seeds
                                                           : policies::real_seeds;
+    if (simulated && emulated && options.search) {
+        // Its plans are those of a search on real processes, and most of them are short.
+        policy.standard = CampaignPolicy::Standard::search;
+    }
     policy.stops_at_failure |= options.until_failure;
     policy.retries_set_aside &= options.search;
     if (simulated && options.keep_going) {
@@ -470,7 +474,8 @@ class CampaignLoop {
     const CampaignOptions& options_ = campaign_.options;
     const std::atomic<int>& interruptions_ = campaign_.interruptions();
     const bool simulated_ = campaign_.executor.deterministic();
-    const CampaignPolicy policy_ = policy_of(options_, simulated_);
+    const CampaignPolicy policy_ =
+        policy_of(options_, simulated_, campaign_.planner.common().has(Ability::emulation));
     /// Whether runs get no directory until the example is known.
     const bool transient_ = simulated_ && policy_.keeps == Keeps::one_example;
     const bool hosted_ = campaign_.planner.common().has(Ability::program);

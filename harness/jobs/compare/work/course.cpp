@@ -167,6 +167,11 @@ class Comparing {
         simulations.go_once(plan);
     }
 
+    void keep_to_tier(Tier tier, Plan& plan) {
+        std::ranges::move(request::leave_out_foreign_faults(plan, tier, experiment::this_machine()),
+                          std::back_inserter(session_.found.remarks));
+    }
+
     /// In the simulators, if there are any and nothing else is asked for.
     void replay(SimulatedPairs* simulations) {
         Plan plan = experiment::read_plan(options_.plan_file);
@@ -177,9 +182,10 @@ class Comparing {
                                plan.program.front().substr(plan.program.front().rfind('/') + 1)) >
                 0;
         const bool whole =
-            own_raft() && plan.has(Ability::emulation) && (of_api || plan.has(Ability::own_raft));
+            own_raft() && plan.has(Ability::emulation) && (of_api || !plan.emulated_node.empty());
         if (whole && (options_.tier == "sim" || (!of_api && options_.simulates()))) {
             const ComparedSides programs = sides_.in_emulator();
+            keep_to_tier(Tier::simulation, plan);
             SimulatedPairs(session_, programs, options_.jobs, nullptr).go_once(plan);
             return;
         }
@@ -191,6 +197,7 @@ class Comparing {
         }
         request::Request asked = options_.plan;
         asked.tier = simulations != nullptr && !of_api ? Tier::simulation : Tier::processes;
+        keep_to_tier(asked.tier, plan);
         request::amend(asked, experiment::this_machine(), plan);
         if (asked.tier == Tier::simulation) {
             simulations->go_once(plan);

@@ -146,6 +146,11 @@ void check_compare_options(const CompareOptions& options) {
                                          suggestion(name, known)));
         }
     }
+    if (options.plan.has("emulate")) {
+        throw UsageError(
+            "--emulate: compare emulates raft-node whenever a patch changes code outside its core; "
+            "leave it out");
+    }
     for (const request::Given& value : options.plan.values) {
         if (value.option->name == "ignore-check") {
             continue;

@@ -100,8 +100,9 @@ Plan EmulatedPlans::next(std::uint64_t seed) {
 
 void EmulatedPlans::prefer(const Plan& plan) {
     const std::string profile =
-        plan.program.empty() ? node_profile
-                             : std::filesystem::path(plan.program.front()).filename().string();
+        !plan.emulated_node.empty()
+            ? node_profile
+            : std::filesystem::path(plan.program.front()).filename().string();
     const std::scoped_lock lock(mutex_);
     if (std::ranges::count(profiles_, profile) > 0 &&
         std::ranges::count(preferred_, profile) == 0) {

@@ -17,6 +17,7 @@
 #include "harness/support/tier.hpp"
 #include "harness/verdict/report/words.hpp"
 #include "history/assert.hpp"
+#include "history/random.hpp"
 
 namespace squall::harness::compare::work {
 
@@ -229,7 +230,8 @@ SimulatedPairs::Tried SimulatedPairs::try_pair(campaign::Executor& base,
         // ones have shown which programs it changes.
         constexpr std::uint64_t first_pairs = 16;
         constexpr std::uint64_t base_every = 4;
-        const bool planned = sides_.planner || number < first_pairs || number % base_every == 0;
+        const bool planned =
+            sides_.planner || number < first_pairs || history::mix(seed) % base_every == 0;
         return {run_pair(base,
                          patch,
                          {.profile = sides_.planner ? described_profile : "emulated",
