@@ -67,6 +67,7 @@ constexpr std::array anomaly_rows{
     Row{Anomaly::forgot_led_term, "forgot-led-term", "a leader forgot its term"},
     Row{Anomaly::behind_while_idle, "behind-while-idle", "a node stays behind in an idle cluster"},
     Row{Anomaly::lost_durable_entries, "lost-durable-entries", "a restart lost durable entries"},
+    Row{Anomaly::rival_leaders, "rival-leaders", "several nodes claim to lead"},
 };
 
 const Row& row_of(Anomaly anomaly) {

@@ -54,6 +54,8 @@ enum class Anomaly : std::uint8_t {
     behind_while_idle,
     // What a restart must keep.
     lost_durable_entries,
+    // Roles after healing.
+    rival_leaders,
 };
 
 /// "stale-read": for files.

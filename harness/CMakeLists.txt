@@ -79,6 +79,7 @@ squall_library(
           run/recovery.cpp
           run/replica_reads.cpp
           run/root_cause.cpp
+          run/stack.cpp
           run/run.cpp
           run/rust_panic.cpp
           run/serving.cpp

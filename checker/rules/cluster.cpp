@@ -106,7 +106,13 @@ bool Cluster::may_hold(const Node& holder, LogId entry) const {
 
 std::vector<QuotedMessage> Cluster::quote(const std::vector<Claim>& claims) const {
     std::vector<QuotedMessage> quotes;
+    std::vector<Claim> all = claims;
     for (const Claim& claim : claims) {
+        if (claim && std::ranges::count(all, claim->request) == 0) {
+            all.push_back(claim->request);
+        }
+    }
+    for (const Claim& claim : all) {
         if (claim) {
             quotes.push_back({name(claim->from),
                               name(claim->to),

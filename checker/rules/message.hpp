@@ -73,7 +73,8 @@ struct Message {
     std::shared_ptr<const std::string> text{};
     /// An entry that it names although none can exist: only one of index and term is 0.
     std::optional<LogId> impossible{};
-    std::int64_t origin = 0;  ///< As Setup::origin, for diagrams.
+    std::int64_t origin = 0;                   ///< As Setup::origin, for diagrams.
+    std::shared_ptr<const Message> request{};  ///< Of a kept acknowledgement, if it is known.
 };
 
 /// Returns whether only a leader sends it.

@@ -224,7 +224,9 @@ void Replication::require_support(const Node& node, Term term, Index commit, con
                     cluster_.own(commit),
                     term,
                     counted ? "an entry of that term" : "that index"),
-        {claim, best == matches.end() ? nullptr : best->second.claim});
+        {claim,
+         best == matches.end() ? nullptr : best->second.claim,
+         node.process.outdated_acceptance});
 }
 
 void Replication::commit_traced(Node& node, const TraceCommit& commit) {
@@ -324,7 +326,9 @@ void Replication::response_sent(Node& node, const Message& response) {
         }
         return;
     }
-    const Claim claim = keep(response);
+    const bool paired =
+        pairing.request != nullptr && pairing.request->first == pairing.request->latest;
+    const Claim claim = keep(response, paired ? pairing.request->first : nullptr);
     count(claim, pairing);
     node.held = std::max(node.held, response.index.value_or(0));
     // etcd tells an outdated leader the new term with a success for index 0. Figure 5.3 gives a

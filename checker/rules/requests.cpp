@@ -6,8 +6,9 @@
 
 namespace squall::checker::rules {
 
-Claim keep(const Message& message) {
+Claim keep(const Message& message, Claim request) {
     auto copy = std::make_shared<Message>(message);
+    copy->request = std::move(request);
     if (copy->text) {
         copy->entries = std::vector<Entry>();
     }

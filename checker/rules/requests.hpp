@@ -18,7 +18,8 @@ namespace squall::checker::rules {
 /// A message that is kept for a quote. May be null.
 using Claim = std::shared_ptr<const Message>;
 
-[[nodiscard]] Claim keep(const Message& message);
+/// A response is quoted together with its `request`.
+[[nodiscard]] Claim keep(const Message& message, Claim request = nullptr);
 
 inline constexpr Index any_index = std::numeric_limits<Index>::max();
 

@@ -153,6 +153,9 @@ void RuleChecker::delivered(const Message& message) {
         leader_request_delivered(node, message);
     } else if (is_follower_response(message.kind)) {
         node.process.last_response = keep(message);
+        if (message.granted && message.term != 0 && message.term < node.process.led_term) {
+            node.process.outdated_acceptance = node.process.last_response;
+        }
     } else if (message.kind == Kind::unknown) {
         node.newest_leader = cluster.highest_term;
         node.covered = any_index;

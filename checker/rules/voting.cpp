@@ -64,6 +64,7 @@ void Voting::request_sent(Node& node, const Message& request) {
         return;
     }
     cluster_.candidacies[{request.term, node.id}] = claim;
+    node.process.outdated_vote = node.process.outdated_acceptance = nullptr;
     // A node may resume its own candidacy after a restart, unless it has lost the entries that it
     // sent in that term.
     const bool resumes = node.replicated == request.term
@@ -272,7 +273,11 @@ void Voting::response_delivered(Node& node, const Message& response) {
          cluster_.has_votes(node, ballots, response.term))) {
         ballots.emplace(cluster_.setup.variants.term_after(response.term, node.id), response.from);
     }
-    ballots.emplace(response.term, response.from);
+    const bool is_new = ballots.emplace(response.term, response.from).second;
+    if (!response.pre_vote && !cluster_.setup.steps &&
+        (!is_new || response.term < node.process.term.term)) {
+        node.process.outdated_vote = keep(response);
+    }
     // The response may carry the voter's former term, or none.
     if (const auto request =
             requests_.find({node.id, response.from, response.pre_vote, response.token.value_or(0)});
@@ -289,12 +294,13 @@ void Voting::leads(Node& node, Term term, const Claim& claim) {
     const auto candidacy = cluster_.candidacies.find({term, node.id});
     const bool appointed = cluster_.setup.appointed_leader && term == 1;
     if (!appointed && !cluster_.is_quorum(node, supports)) {
+        const Claim request = candidacy == cluster_.candidacies.end() ? nullptr : candidacy->second;
         cluster_.report(
             Rule::election_quorum,
             node,
             fmt::format("became leader of term {} before it had received votes from a quorum",
                         term),
-            {claim, candidacy == cluster_.candidacies.end() ? nullptr : candidacy->second});
+            {claim, node.process.outdated_vote, request});
     } else if (claim && cluster_.findings.applies(Rule::election_quorum) &&
                !cluster_.is_quorum(node, [&](NodeId voter) {
                    return node.votes.contains({term, voter});

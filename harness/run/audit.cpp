@@ -44,6 +44,7 @@ Audit::Audit(const Plan& plan, RunOutput& output, const ClusterWatch& watch, Fau
       operations_(plan, output, true),
       keys_(plan, watch, operations_),
       sweep_(plan, keys_, operations_),
+      replica_reads_(plan, output),
       stage_(plan.audit ? Stage::writing : Stage::done) {}
 
 void Audit::start() {
@@ -93,6 +94,8 @@ std::optional<Completed> Audit::complete(OpId op, const Answer& answer) {
     std::optional<Completed> ended = operations_.complete(op, answer);
     if (ended) {
         completed(*ended);
+    } else if (reading_replicas_) {
+        replica_reads_.complete(op, answer);
     }
     return ended;
 }
@@ -135,6 +138,7 @@ std::optional<Time> Audit::next_due() const {
     const Time due = std::min({operations_.next_deadline().value_or(never),
                                keys_.next_due().value_or(never),
                                sweep_.next_due().value_or(never),
+                               replica_reads_.next_due().value_or(never),
                                resume_.value_or(never),
                                bounded ? entered_ + plan_.recovery_bound : never});
     return due == never ? std::nullopt : std::optional(due);
@@ -188,6 +192,8 @@ bool Audit::step(Time now) {
         case Stage::local_reads:
             after_local_reads(now);
             return true;
+        case Stage::workload_keys:
+            return compare_workload_keys(now);
         case Stage::digests:
             after_digests(now);
             return true;
@@ -370,8 +376,53 @@ void Audit::after_local_reads(Time now) {
         replicas_.compared = nodes_;
         if (watch_.offers().digests && behind.empty()) {
             begin_digests(now);
+        } else if (behind.empty()) {
+            begin_workload_keys(now);
         }
     }
+}
+
+void Audit::begin_workload_keys(Time now) {
+    constexpr std::size_t keys_max = 1000;
+    workload_reads_ = replica_requests(plan_, watch_.offers(), workload_reads_, keys_max);
+    if (!workload_reads_.empty() && nodes_.size() > 1) {
+        enter(Stage::workload_keys, now);
+    }
+}
+
+/// A write that timed out may still arrive, so a difference counts only if it lasts for the bound.
+bool Audit::compare_workload_keys(Time now) {
+    if (!std::exchange(reading_replicas_, true)) {
+        swept_ = now;
+        replica_reads_.start(nodes_, workload_reads_);
+    }
+    if (!replica_reads_.finish()) {
+        return false;
+    }
+    reading_replicas_ = false;
+    std::vector<NodeId> silent = nodes_;
+    std::erase_if(silent, [this](NodeId node) { return replica_reads_.responded(node); });
+    const std::vector<NodeId> heard = nemesis::others(nodes_, silent);
+    std::string difference;
+    for (const NodeId node : heard) {
+        difference =
+            difference.empty() ? replica_reads_.difference(node, heard.front()) : difference;
+    }
+    const bool overdue = swept_ >= entered_ + plan_.recovery_bound;
+    if ((!silent.empty() || !difference.empty()) && !overdue && !hurried_) {
+        resume_ = std::clamp(entered_ + plan_.recovery_bound, now, now + backoff_);
+        backoff_ *= 2;
+        return true;
+    }
+    stage_ = Stage::done;
+    replicas_.differed = !difference.empty();
+    if (overdue) {
+        replicas_.difference = std::move(difference);
+        std::ranges::copy_if(silent, std::back_inserter(replicas_.unanswered), [this](NodeId node) {
+            return !watch_.gone(node);
+        });
+    }
+    return true;
 }
 
 void Audit::begin_digests(Time now) {

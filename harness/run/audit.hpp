@@ -11,6 +11,7 @@
 #include "harness/run/faults.hpp"
 #include "harness/run/leader_tour.hpp"
 #include "harness/run/read_sweep.hpp"
+#include "harness/run/replica_reads.hpp"
 #include "harness/run/write_once.hpp"
 
 namespace squall::harness {
@@ -34,6 +35,11 @@ class Audit {
 
     /// The workload's final reads are done, so the audit may read and pause nodes.
     void verify();
+
+    /// The replicas are also compared on the keys of these reads, which have been overwritten.
+    void compare_also(std::vector<workloads::Request> final_reads) {
+        workload_reads_ = std::move(final_reads);
+    }
 
     /// Skips the comparison of replicas, because the user has asked for the run to end.
     void hurry();
@@ -85,6 +91,7 @@ class Audit {
         rereading,   ///< Keys that were absent, to tell stale reads from lost writes.
         restarting,  ///< Nodes that halted, before the comparison begins again.
         local_reads,
+        workload_keys,
         digests,
         touring,
         resuming,
@@ -98,6 +105,8 @@ class Audit {
     void after_rereading(Time now);
     void begin_comparison(Time now);
     void after_local_reads(Time now);
+    void begin_workload_keys(Time now);
+    [[nodiscard]] bool compare_workload_keys(Time now);
     void begin_digests(Time now);
     void after_digests(Time now);
     void enter(Stage stage, Time now);
@@ -113,6 +122,9 @@ class Audit {
     Operations operations_;
     WriteOnceKeys keys_;
     ReadSweep sweep_;
+    ReplicaReads replica_reads_;
+    std::vector<workloads::Request> workload_reads_;
+    bool reading_replicas_ = false;
     std::optional<LeaderTour> tour_;
     Stage stage_;
     Time entered_{};               ///< The current stage.

@@ -177,7 +177,9 @@ std::vector<NodeId> Convergence::unconverged(Time now) {
             nodes.push_back(node);
         }
     }
-    return facts_.members_missing ? remaining : nodes;
+    facts_.rival_leaders = nemesis::others(watch_.rival_leaders(), facts_.away);
+    facts_.rival_leaders.resize(facts_.rival_leaders.size() > 1 ? facts_.rival_leaders.size() : 0);
+    return facts_.members_missing ? remaining : nodes.empty() ? facts_.rival_leaders : nodes;
 }
 
 bool Convergence::converge(Time now) {

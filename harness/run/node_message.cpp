@@ -169,6 +169,7 @@ class Scan {
                : name == "term"     ? number(message_.term, any)
                : name == "index"    ? number(message_.index, any)
                : name == "entries"  ? number(message_.entries, any)
+               : name == "commit"   ? number(message_.commit.emplace(), any)
                : name == "agreed"   ? flag(message_.agreed)
                : name == "pre_vote" ? flag(message_.pre_vote)
                : name == "copy"     ? flag(message_.copy)
@@ -207,6 +208,12 @@ NodeMessage message_from(std::string_view line) {
     message.index = integer<std::uint64_t>(json, "index");
     message.origin = integer<std::int64_t>(json, "origin");
     message.entries = integer<std::uint64_t>(json, "entries");
+    if (json.contains("commit")) {
+        message.commit = integer<std::uint64_t>(json, "commit");
+    }
+    if (json.contains("body")) {
+        message.text = std::make_shared<const std::string>(json.at("body").get<std::string>());
+    }
     message.agreed = json.value("agreed", false);
     message.pre_vote = json.value("pre_vote", false);
     message.copy = json.value("copy", false);
@@ -232,7 +239,7 @@ const char* to_string(Fate fate) {
     return "under_way";
 }
 
-std::string to_line(const NodeMessage& message, bool first) {
+std::string to_line(const NodeMessage& message, bool first, bool with_text) {
     using history::put_parts;
     history::LineBuffer out;
     put_parts(out, "{");
@@ -253,12 +260,17 @@ std::string to_line(const NodeMessage& message, bool first) {
     put_if(message.index != 0, R"(,"index":)", message.index);
     put_if(message.origin != 0, R"(,"origin":)", message.origin);
     put_if(message.entries != 0, R"(,"entries":)", message.entries);
+    put_if(message.commit.has_value(), R"(,"commit":)", message.commit.value_or(0));
     put_if(message.agreed, R"(,"agreed":true)");
     put_if(message.pre_vote, R"(,"pre_vote":true)");
     put_if(message.copy, R"(,"copy":true)");
     if (!message.word.empty()) {
         put_parts(out, R"(,"word":)");
         put_quoted(out, message.word);
+    }
+    if (with_text && message.text) {
+        put_parts(out, R"(,"body":)");
+        put_quoted(out, *message.text);
     }
     put_parts(out, "}\n");
     return fmt::to_string(out);

@@ -5,6 +5,7 @@
 
 #include <cstdint>
 #include <iosfwd>
+#include <memory>
 #include <optional>
 #include <span>
 #include <string>
@@ -45,6 +46,8 @@ struct NodeMessage {
     bool copy = false;        ///< The second of two that a fault made of one.
     std::string word;         ///< reply: the node's word for what is not ok.
     std::int64_t origin = 0;  ///< The program's own number for an index is higher by this.
+    std::optional<std::uint64_t> commit{};      ///< The commit index that a leader states.
+    std::shared_ptr<const std::string> text{};  ///< The abridged original; may be null.
 
     /// Whether it is between nodes of another Raft, so that only its name is known.
     [[nodiscard]] bool opaque() const { return client < 0 && term == 0 && !pre_vote; }
@@ -57,7 +60,9 @@ inline constexpr std::uint64_t messages_version = 1;
 
 /// One line, with its newline. The first of a file says the version, too: readers of before there
 /// was one pass over what they do not know.
-[[nodiscard]] std::string to_line(const NodeMessage& message, bool first = false);
+[[nodiscard]] std::string to_line(const NodeMessage& message,
+                                  bool first = false,
+                                  bool with_text = false);
 
 struct LoadedMessages {
     std::vector<NodeMessage> messages;

@@ -46,6 +46,13 @@ class Operations {
     /// clients differ from all others.
     Operations(const Plan& plan, RunOutput& output, bool audit = false);
 
+    /// Lets a second instance write into the audit's history. Call it first.
+    void avoid_ids_of_audit() {
+        constexpr ClientId audit_clients_max = 500'000'000;
+        next_op_ += next_op_ / 2;
+        next_client_ += audit_clients_max;
+    }
+
     /// A client that never existed before.
     [[nodiscard]] Session new_session() { return Session{next_client_++}; }
 

@@ -3,6 +3,7 @@
 #pragma once
 
 #include <cstdint>
+#include <map>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -102,6 +103,8 @@ struct RunRecord {
                               ///< judged all the same.
     /// The result of `plan.model_program`, if that has run.
     std::optional<checker::Check> model_check{};
+    /// What the runtimes of real nodes printed about their threads, if the cluster did not recover.
+    std::map<NodeId, std::string> stacks{};
 };
 
 }  // namespace squall::harness

@@ -44,14 +44,20 @@ checker::Check convergence_check(const Plan& plan, const RecoveryFacts& facts, b
         check.details.emplace_back(
             "if that is intended, see Recovery in docs/reference/checks.md; if the node needs more "
             "time, raise --recovery-bound");
+    } else if (!facts.rival_leaders.empty()) {
+        check.anomaly = checker::Anomaly::rival_leaders;
+        check.headline = "several nodes still claim to lead after healing";
+        check.reason = fmt::format("{} all claimed to lead in their status, and none gave way {}",
+                                   nemesis::to_text(facts.rival_leaders),
+                                   within);
     } else if (facts.write_missing) {
         check.reason =
             fmt::format("no write was taken {}, though a majority was up and connected", within);
     } else if (!facts.irreplaceable.empty()) {
         check.anomaly = checker::Anomaly::nobody_served;
         check.reason = fmt::format(
-            "no node took over within {:.3f} s, the bound, during a pause of {} in the healed "
-            "cluster",
+            "the healed cluster did not serve again within {:.3f} s, the bound, during a pause of "
+            "{}",
             seconds,
             nemesis::to_text(facts.irreplaceable));
     } else {

@@ -37,6 +37,7 @@ struct RecoveryFacts {
     bool failed_over = false;
     std::vector<NodeId> irreplaceable;  ///< No request succeeded while they were paused.
     IdleFacts idle;
+    std::vector<NodeId> rival_leaders{};  ///< Their status kept saying that they lead.
 };
 
 /// Returns the verdict without excuses for a stalled machine. `quorum_only` means that some nodes

@@ -13,7 +13,8 @@ namespace squall::harness {
 
 std::vector<workloads::Request> replica_requests(const Plan& plan,
                                                  const Offers& offers,
-                                                 std::vector<workloads::Request> final_reads) {
+                                                 std::vector<workloads::Request> final_reads,
+                                                 std::size_t keys_max) {
     if (offers.digests) {
         return {{"digest", "", {}}};
     }
@@ -22,7 +23,6 @@ std::vector<workloads::Request> replica_requests(const Plan& plan,
         return {};
     }
     // A replica that is behind lacks the writes to the newest keys.
-    constexpr std::size_t keys_max = 16;
     std::ranges::reverse(final_reads);
     final_reads.resize(std::min(final_reads.size(), keys_max));
     for (workloads::Request& read : final_reads) {

@@ -1,6 +1,5 @@
 // Reads the state of each replica without a write, by its digest or by local reads of the
-// workload's registers. The operations go into the audit's history, so the plan must have no audit.
-// Part of Run; pure.
+// workload's registers. The operations go into the audit's history. Part of Run; pure.
 #pragma once
 
 #include <map>
@@ -15,13 +14,19 @@ namespace squall::harness {
 /// Returns the requests that show a replica's state, or none if the system offers no way.
 /// `final_reads` are those of the workload.
 [[nodiscard]] std::vector<workloads::Request> replica_requests(
-    const Plan& plan, const Offers& offers, std::vector<workloads::Request> final_reads);
+    const Plan& plan,
+    const Offers& offers,
+    std::vector<workloads::Request> final_reads,
+    std::size_t keys_max = 16);
 
 class ReplicaReads {
   public:
     /// `output` must outlive it.
     ReplicaReads(const Plan& plan, RunOutput& output) : operations_(plan, output, true) {
         operations_.limit_late({});
+        if (plan.audit) {
+            operations_.avoid_ids_of_audit();
+        }
     }
 
     /// Sends the requests to each node, one after another until one fails.

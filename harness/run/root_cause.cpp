@@ -119,7 +119,12 @@ std::string root_cause(std::string_view log) {
     const std::vector<std::string_view> lines = filled_lines(log);
     const auto telling = std::ranges::find_if(lines, tells_why);
     if (telling == lines.end()) {
-        return "";
+        // Programs often print their usage after the error.
+        const auto error = std::ranges::find_if(lines, [](std::string_view line) {
+            return line.starts_with("Error: ") || line.starts_with("error: ") ||
+                   line.starts_with("fatal: ");
+        });
+        return error == lines.end() ? "" : std::string(without_margins(*error));
     }
     const std::string line(without_margins(*telling));
     const std::string_view next = telling + 1 == lines.end() ? "" : without_margins(*(telling + 1));

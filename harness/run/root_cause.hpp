@@ -11,8 +11,9 @@ namespace squall::harness {
 /// Returns an empty string if there is none, or if the program went on logging after it.
 [[nodiscard]] std::string traced_cause(std::string_view log);
 
-/// Returns `traced_cause`, or else the message of a panic, an assertion or an uncaught C++
-/// exception. Returns an empty string if `log` has none of these.
+/// Returns `traced_cause`, or else the message of a panic, an assertion, an uncaught C++
+/// exception, or the first line that begins like "Error: ". Returns an empty string if `log` has
+/// none of these.
 [[nodiscard]] std::string root_cause(std::string_view log);
 
 }  // namespace squall::harness

@@ -392,6 +392,9 @@ class Run::Impl {
                 gone.push_back(node);
             }
         }
+        if (plan_.audit_workload_keys) {
+            audit_.compare_also(generator_->final_requests());
+        }
         finals_.start(generator_->final_requests(), gone);
     }
 

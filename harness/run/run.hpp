@@ -94,6 +94,8 @@ struct Observed {
     std::optional<std::uint64_t> applied{};  ///< The index, if the node reports it.
     bool stores_data = false;    ///< Some node has a file. Known only with Plan::kills_need_data.
     bool reads_locally = false;  ///< Leaders serve reads without a round of messages.
+    bool role_from_status =
+        false;  ///< A service said so now, and not in an earlier line of its log.
 };
 
 /// A node ended though nobody ended it.
@@ -199,7 +201,8 @@ struct ReplicaComparison {
     std::vector<NodeId> unanswered{};  ///< They offer local reads or digests, but did not respond.
     std::vector<NodeId> irreplaceable{};  ///< No read succeeded while they were paused.
     bool interrupted = false;
-    bool differed = false;  ///< In the last complete round of local reads or digests.
+    bool differed = false;     ///< In the last complete round of local reads or digests.
+    std::string difference{};  ///< A clause about a key of the workload that kept differing.
 };
 
 /// The history names the audit's pauses of leaders so. They are no faults of the plan.

@@ -27,6 +27,7 @@ bool ClusterWatch::observe(Time now, const Observed& observed) {
                offers_.digests || observed.offers.digests};
     stores_data_ = stores_data_ || observed.stores_data;
     reads_locally_ = reads_locally_ || observed.reads_locally;
+    follower_told_ = follower_told_ || (observed.role_from_status && observed.role != "leader");
     seen.last = observed;
     seen.at = now;
     seen.applied = observed.applied ? observed.applied : seen.applied;
@@ -91,6 +92,14 @@ NodeId ClusterWatch::leader(const std::vector<NodeId>& down) const {
         }
     }
     return std::get<NodeId>(best);
+}
+
+std::vector<NodeId> ClusterWatch::rival_leaders() const {
+    std::vector<NodeId> leaders = remaining();
+    std::erase_if(leaders, [this](NodeId node) {
+        return !nodes_[node - 1].last.role_from_status || role(node) != "leader";
+    });
+    return follower_told_ && leaders.size() > 1 ? leaders : std::vector<NodeId>();
 }
 
 NodeId ClusterWatch::likely_leader(const std::vector<NodeId>& down) const {

@@ -49,6 +49,10 @@ class ClusterWatch {
     /// if there is none.
     [[nodiscard]] NodeId leader(const std::vector<NodeId>& down) const;
 
+    /// Returns the nodes whose latest status says that they lead, if there are several. A status
+    /// that has never said anything else is no such claim.
+    [[nodiscard]] std::vector<NodeId> rival_leaders() const;
+
     /// The node has served a write.
     void served_write(NodeId node) { writer_ = node; }
 
@@ -84,6 +88,7 @@ class ClusterWatch {
 
     std::vector<Seen> nodes_;  ///< By id - 1.
     bool roles_told_ = false;
+    bool follower_told_ = false;
     bool stores_data_ = false;
     bool reads_locally_ = false;
     NodeId writer_ = 0;

@@ -8,6 +8,7 @@ squall_library(squall_harness_search WARM UNIT runs SOURCES
   implied_traces.cpp
   long_faults.cpp
   narrow_links.cpp
+  promise_probes.cpp
   search.cpp
   short_plan.cpp
   states.cpp

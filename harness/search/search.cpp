@@ -10,6 +10,7 @@
 #include "harness/search/bursts.hpp"
 #include "harness/search/family_plans.hpp"
 #include "harness/search/implied_traces.hpp"
+#include "harness/search/promise_probes.hpp"
 #include "harness/search/short_plan.hpp"
 #include "history/notes.hpp"
 
@@ -327,6 +328,18 @@ Proposal Search::propose(std::uint64_t number) const {
     const std::uint64_t seed = seed_of(number);
     if (options_.scope.real_time && !options_.branches) {
         return {Method::short_plan, plan_avoiding(failures_.rates(), seed, options_.swarm)};
+    }
+    if (options_.probes && is_probe_turn(number)) {
+        // A few draws may be needed for a plan that is large enough, and keeps its members.
+        constexpr std::uint64_t draws_max = 8;
+        for (std::uint64_t draw = 0; draw < draws_max; ++draw) {
+            Plan base = options_.swarm(seed + draw);
+            base = options_.scope.real_time ? std::move(base)
+                                            : short_plan(std::move(base), options_.scope);
+            if (auto probe = promise_probe(number, std::move(base), options_.scope)) {
+                return {Method::short_plan, std::move(*probe)};
+            }
+        }
     }
     const Turn& turn = turns_.at(number % lag);
     Draws draws(seed, "search/branch");

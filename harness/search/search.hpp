@@ -83,6 +83,7 @@ struct SearchOptions {
     /// then be told in any order, but no calls may be concurrent.
     Scope scope = {};
     bool branches = true;
+    bool probes = false;  ///< Some plans are those of promise_probes.hpp.
 };
 
 class Search {

@@ -46,7 +46,7 @@ FeatureSet draw_features(Draws& draws, const FeatureSet& possible, const Feature
 }
 
 void draw_size(Draws& draws, const Scope& scope, Plan& plan) {
-    plan.nodes = draws.one_of(small_clusters);
+    plan.nodes = std::max(draws.one_of(small_clusters), plan.declared_limits.nodes_min);
     scope.fix(plan);
     NodeTiming& timing = plan.timing;
     if (plan.has(Ability::tuning)) {

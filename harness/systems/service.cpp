@@ -83,6 +83,7 @@ class Service final : public System {
             const auto service = services::definition_of(plan);
             plan.workload =
                 service && service->queue && !service->has_reads() ? "queue" : "register";
+            plan.audit_workload_keys = service && service->local_read;
             return;
         }
         if (defined.model_program != plan.model_program) {
@@ -101,6 +102,15 @@ class Service final : public System {
         plan.user_faults = defined.user_faults;
         plan.hook_time = defined.hook_time;
         plan.leader_pattern = defined.leader_pattern;
+    }
+
+    [[nodiscard]] std::vector<std::string> further_workloads(const Plan& plan) const override {
+        // A client program says only at its start which operations it has.
+        const auto service = services::definition_of(plan);
+        const bool offered = service && service->client_command.empty() &&
+                             plan.model_program.empty() &&
+                             services::missing_for(*service, "key-value").empty();
+        return offered ? std::vector<std::string>{"key-value"} : std::vector<std::string>();
     }
 
     void sample_settings(Plan& plan,

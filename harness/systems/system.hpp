@@ -135,6 +135,11 @@ class System {
         return nullptr;
     }
 
+    /// Returns the workloads beside its default that a search should sample.
+    [[nodiscard]] virtual std::vector<std::string> further_workloads(const Plan& /*plan*/) const {
+        return {};
+    }
+
     /// Adapts the profile of this kind to the one system of its plan.
     virtual void refine(Profile& /*profile*/) const {}
 

@@ -8,6 +8,7 @@
 #include "hosts/emulator/json.hpp"
 #include "hosts/emulator/scheduler.hpp"
 #include "hosts/emulator/sockets.hpp"
+#include "hosts/emulator/stack.hpp"
 
 namespace squall::emulator {
 
@@ -52,6 +53,8 @@ void flush_effects() {
 }
 
 /// The line is valid until the next call. The process ends with its input.
+bool inspected = false;
+
 std::string_view next_line() {
     static std::array<char, input_piece_bytes> buffer;
     for (std::size_t searched = input_taken;;) {
@@ -180,6 +183,7 @@ Nanos read_step() {
             first_input.append(line).append("\n");
         }
         if (control && type == "step") {
+            inspected = body["inspect"].is_true();
             return static_cast<Nanos>(body["now"].number());
         }
         const bool could_hand_over = can_hand_over;
@@ -200,10 +204,17 @@ void before_message() {
     publish_mapped_stores();
 }
 
+void report_sender(std::string_view dest) {
+    if (inspected && dest.starts_with('n')) {
+        tell_squall("sender", text_field("to", dest) + text_field("stack", inspected_stack()));
+    }
+}
+
 void send_line(std::string_view line) {
     const std::string_view dest = Json(line)["dest"].text();
     before_message();
     flush_data();
+    report_sender(dest);
     if (dest == "c0" || dest == "lin-kv" || dest == "seq-kv" || dest == "lww-kv" ||
         dest == "lin-tso") {
         tell_squall("output", bytes_field(std::string(line) + '\n'));
@@ -248,6 +259,10 @@ Nanos next_step(Nanos wake) {
     first_input = {};
     end_step(wake);
     return read_step();
+}
+
+bool is_inspected() {
+    return inspected;
 }
 
 bool may_hand_over() {
@@ -295,6 +310,7 @@ void send_control(const std::string& peer,
 
 void send_data(const std::string& peer, const std::string& connection, std::string_view bytes) {
     before_message();
+    report_sender(peer);
     if (unsent.connection != connection) {
         flush_data();
         unsent.peer = peer;

@@ -43,6 +43,9 @@ struct Incarnation {
 /// Whether the process has done nothing yet that an `execve` would lose.
 [[nodiscard]] bool may_hand_over();
 
+/// Returns whether Squall has asked for stacks in this step, which is then the last one.
+[[nodiscard]] bool is_inspected();
+
 /// Writes the log, and returns a real descriptor from which the next program of this process reads
 /// the same start. Returns -1 if the program has already done something that would be lost.
 [[nodiscard]] long prepare_handover();

@@ -110,6 +110,17 @@ void pass_point() {
     }
 }
 
+int lock_mutex(pthread_mutex_t* mutex) {
+    pass_point();
+    if (squall_traps_calls == SYSCALL_DISPATCH_FILTER_ALLOW) {
+        return real_mutex_lock(mutex);
+    }
+    set_awaited_mutex(mutex);
+    const int result = real_mutex_lock(mutex);
+    set_awaited_mutex(nullptr);
+    return result;
+}
+
 void on_call(int /*signal*/, siginfo_t* info, void* context) {
     const Inside inside;
     greg_t* r = static_cast<ucontext_t*>(context)->uc_mcontext.gregs;
@@ -298,7 +309,7 @@ SQUALL_REPLACE(epoll_ctl, enter_as_function(SYS_epoll_ctl, {a, b, c, d}))
 SQUALL_REPLACE(getrandom, enter_as_function(SYS_getrandom, {a, b}))
 SQUALL_REPLACE(sched_getcpu, 0)
 // An uncontended lock makes no call, but another thread should get its chance there.
-SQUALL_REPLACE(pthread_mutex_lock, (pass_point(), real_mutex_lock(word_cast<pthread_mutex_t*>(a))))
+SQUALL_REPLACE(pthread_mutex_lock, lock_mutex(word_cast<pthread_mutex_t*>(a)))
 SQUALL_REPLACE(pthread_mutex_unlock, [](int result) {
     return pass_point(), result;
 }(real_mutex_unlock(word_cast<pthread_mutex_t*>(a))))

@@ -16,6 +16,7 @@
 #include "history/random.hpp"
 #include "hosts/emulator/calls.hpp"
 #include "hosts/emulator/copies.hpp"
+#include "hosts/emulator/stack.hpp"
 
 extern "C" void squall_switch_stack(void** save, void* load);
 extern "C" void squall_enter_thread();
@@ -48,6 +49,8 @@ struct Fiber {
     const std::function<bool()>* condition = nullptr;
     int* futex = nullptr;
     unsigned futex_bits = 0;
+    Nanos waits_since = never;               ///< Never: it has not begun, or only yields.
+    const pthread_mutex_t* mutex = nullptr;  ///< While it is in pthread_mutex_lock.
 };
 
 std::vector<std::unique_ptr<Fiber>> fibers;
@@ -73,7 +76,46 @@ std::uint64_t below(std::uint64_t limit) {
     return history::mix(++schedule_state) % limit;
 }
 
+/// Set while the threads report their stacks, one after another.
+Fiber* inspector = nullptr;
+
+void switch_to(Fiber* next) {
+    Fiber* previous = std::exchange(running, next);
+    if (next == previous) {
+        return;
+    }
+    if (writes_segment_base) {
+        asm volatile("wrfsbase %0" ::"r"(next->thread_pointer) : "memory");
+    } else {
+        kernel(SYS_arch_prctl, ARCH_SET_FS, next->thread_pointer);
+    }
+    squall_switch_stack(&previous->stack, next->stack);
+}
+
+void report_own_task() {
+    const Fiber& self = *running;
+    tell_squall(
+        "task",
+        number_field("id", self.id) +
+            number_field("waited_ms", (clock_time - self.waits_since) / millisecond) +
+            (self.mutex == nullptr ? "" : number_field("holder", self.mutex->__data.__owner)) +
+            text_field("stack", inspected_stack()));
+}
+
+/// Only a thread itself can unwind its stack, so each waiting one is resumed for that.
+void report_tasks() {
+    inspector = running;
+    for (const auto& fiber : fibers) {
+        if (fiber->waits_since != never) {
+            fiber.get() == inspector ? report_own_task() : switch_to(fiber.get());
+        }
+    }
+}
+
 void take_step(Nanos wake, std::uint64_t allowed_points) {
+    if (is_inspected()) {
+        report_tasks();
+    }
     become_copy();
     clock_time = std::max(clock_time, next_step(wake));
     points_limit = points + allowed_points;
@@ -103,16 +145,11 @@ Fiber* choose_fiber() {
 }
 
 void schedule() {
-    Fiber* previous = std::exchange(running, choose_fiber());
-    if (running == previous) {
-        return;
+    switch_to(choose_fiber());
+    if (inspector != nullptr) {
+        report_own_task();
+        switch_to(inspector);
     }
-    if (writes_segment_base) {
-        asm volatile("wrfsbase %0" ::"r"(running->thread_pointer) : "memory");
-    } else {
-        kernel(SYS_arch_prctl, ARCH_SET_FS, running->thread_pointer);
-    }
-    squall_switch_stack(&previous->stack, running->stack);
 }
 
 long wake_futex(const int* word, int limit, unsigned bits) {
@@ -279,7 +316,9 @@ bool wait_until(const std::function<bool()>& condition, Nanos deadline) {
     Fiber* self = running;
     self->condition = &condition;
     self->deadline = deadline;
+    self->waits_since = clock_time;
     schedule();
+    self->waits_since = never;
     self->deadline = 0;
     const bool holds = condition();
     if (!holds && deadline > clock_time) {
@@ -329,6 +368,10 @@ Alarm set_alarm(Nanos time, std::function<void()> action) {
 
 void cancel_alarm(Alarm alarm) {
     alarms.erase(alarm);
+}
+
+void set_awaited_mutex(const pthread_mutex_t* mutex) {
+    running->mutex = mutex;
 }
 
 int thread_id() {

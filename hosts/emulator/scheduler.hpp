@@ -9,6 +9,8 @@
 #include <span>
 #include <utility>
 
+#include <pthread.h>
+
 #include "hosts/emulator/channel.hpp"
 #include "hosts/emulator/signals.hpp"
 
@@ -63,6 +65,9 @@ using Alarm = std::pair<Nanos, std::uint64_t>;
 /// Alarms of equal times keep their order. The action must not wait.
 Alarm set_alarm(Nanos time, std::function<void()> action);
 void cancel_alarm(Alarm alarm);
+
+/// Tells the inspection of a node which mutex the calling thread is locking, or that it is done.
+void set_awaited_mutex(const pthread_mutex_t* mutex);
 
 [[nodiscard]] int thread_id();
 

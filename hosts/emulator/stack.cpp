@@ -1,5 +1,7 @@
 #include "hosts/emulator/stack.hpp"
 
+#include <array>
+#include <climits>
 #include <fcntl.h>
 #include <span>
 #include <sys/mman.h>
@@ -11,6 +13,7 @@
 #include <unwind.h>
 
 #include "hosts/emulator/calls.hpp"
+#include "hosts/emulator/channel.hpp"
 #include "hosts/emulator/json.hpp"
 
 namespace squall::emulator {
@@ -23,6 +26,7 @@ constexpr std::size_t name_bytes_max = 200;
 struct Frames {
     std::string text;
     std::size_t count = 0;
+    bool for_squall = false;  ///< With whole paths and without names, which Squall looks up.
 };
 
 template <typename Element>
@@ -83,23 +87,54 @@ _Unwind_Reason_Code add_frame(_Unwind_Context* context, void* state) {
             0 &&
         place.dli_fbase != own.dli_fbase) {
         const char* path = *object->l_name == '\0' ? "/proc/self/exe" : object->l_name;
-        const std::string name = function_at(map_file(path), address - object->l_addr);
+        const std::string name =
+            frames.for_squall ? "" : function_at(map_file(path), address - object->l_addr);
         const std::string_view file = place.dli_fname;
+        std::array<char, PATH_MAX> target{};
+        kernel(SYS_readlink, path, target.data(), target.size() - 1);
+        const std::string whole = target.front() == '/' ? target.data() : path;
         frames.text += "  #" + std::to_string(frames.count++) + " " +
                        (name.empty() ? "?" : name.substr(0, name_bytes_max)) + " (" +
-                       std::string(file.substr(file.rfind('/') + 1)) + "+" +
-                       to_hex(address - object->l_addr) + ")\n";
+                       (frames.for_squall ? whole : std::string(file.substr(file.rfind('/') + 1))) +
+                       "+" + to_hex(address - object->l_addr) + ")\n";
     }
     return frames.count < frames_max ? _URC_NO_REASON : _URC_END_OF_STACK;
 }
 
+/// Returns nothing unless the program is CPython, whose function for this takes no lock.
+std::string python_stack() {
+    const auto own_state =
+        word_cast<void* (*)()>(dlsym(RTLD_DEFAULT, "PyGILState_GetThisThreadState"));
+    const auto dump = word_cast<void (*)(int, void*)>(dlsym(RTLD_DEFAULT, "_Py_DumpTraceback"));
+    if (own_state == nullptr || dump == nullptr || own_state() == nullptr) {
+        return {};
+    }
+    constexpr std::size_t bytes_max = 8192;
+    const long file = kernel(SYS_memfd_create, "stack", 0);
+    dump(static_cast<int>(file), own_state());
+    std::string text(bytes_max, '\0');
+    text.resize(static_cast<std::size_t>(
+        std::max(kernel(SYS_pread64, file, text.data(), text.size(), 0), 0L)));
+    kernel(SYS_close, file);
+    return text;
+}
+
 }  // namespace
+
+std::string inspected_stack() {
+    Frames frames{.text = python_stack(), .for_squall = true};
+    if (frames.text.empty()) {
+        _Unwind_Backtrace(add_frame, &frames);
+    }
+    return frames.text;
+}
 
 std::string format_stack() {
     // A damaged stack may fault again while it is unwound.
     static Frames frames;
     static bool begun = false;
     if (!std::exchange(begun, true)) {
+        frames.for_squall = is_inspected();
         _Unwind_Backtrace(add_frame, &frames);
     }
     return frames.text;

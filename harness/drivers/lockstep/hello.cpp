@@ -220,7 +220,7 @@ Declarations read_declarations(const nlohmann::json& body,
 
 DeclaredLimits read_limits(const nlohmann::json& object) {
     constexpr auto known = std::to_array<std::string_view>(
-        {"log_in_memory", "minority_restarts", "recovers_within_ms"});
+        {"log_in_memory", "minority_restarts", "recovers_within_ms", "nodes_min"});
     if (!object.is_object()) {
         reject("limits", "must be an object");
     }
@@ -234,6 +234,12 @@ DeclaredLimits read_limits(const nlohmann::json& object) {
             reject("limits.recovers_within_ms", "must be a number from 1000 to 3600000");
         }
         limits.recovers_within = history::from_seconds(time->get<double>() / 1000);
+    }
+    if (const auto nodes = object.find("nodes_min"); nodes != object.end()) {
+        if (!nodes->is_number_unsigned() || *nodes < 1 || *nodes > 5) {
+            reject("limits.nodes_min", "must be an integer from 1 to 5");
+        }
+        limits.nodes_min = nodes->get<std::uint32_t>();
     }
     return limits;
 }

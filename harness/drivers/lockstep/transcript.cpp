@@ -2,11 +2,14 @@
 
 #include <algorithm>
 #include <functional>
+#include <span>
 
 #include <fmt/format.h>
 
 #include "harness/drivers/lockstep/effects.hpp"
 #include "harness/drivers/lockstep/hello.hpp"
+#include "harness/systems/dialect/body.hpp"
+#include "history/assert.hpp"
 #include "history/random.hpp"
 
 namespace squall::harness::lockstep {
@@ -153,6 +156,57 @@ std::vector<std::string> Transcript::first_difference(Host& host, std::size_t st
         }
     }
     return {};
+}
+
+Transcript::InspectedStep Transcript::inspect(Host& host,
+                                              history::NodeId node,
+                                              history::Time before) const {
+    constexpr std::string_view step_end = "}}\n";
+    const auto input_of = [this](std::size_t step) { return part(input_, &Step::input_end, step); };
+    std::vector<std::size_t> life;
+    for (std::size_t i = 1; i < steps_.size() && steps_[i].place.at - origin_ < before; ++i) {
+        const std::string_view type =
+            steps_[i].place.node != node
+                ? ""
+                : dialect::value_at(input_of(i).substr(0, input_of(i).find('\n')), "body.type");
+        const bool control = input_of(i).starts_with(R"({"src":"squall")");
+        if (control && type == R"("start")") {
+            life.clear();
+        }
+        if (!type.empty() && !(control && type == R"("stop")")) {
+            life.push_back(i);
+        }
+    }
+    if (life.empty() || (cut_at_ && cut_at_->at - origin_ < before)) {
+        return {};
+    }
+    for (const std::size_t i : std::span(life).first(life.size() - 1)) {
+        host.send(input_of(i));
+        for (std::string_view expected = part(output_, &Step::output_end, i); !expected.empty();) {
+            const std::string line = next_line_of(host);
+            if (line == expected.substr(0, expected.find('\n'))) {
+                take_line(expected);
+            } else if (!line.starts_with('{') ||
+                       dialect::value_at(line, "body.type") != R"("sender")") {
+                return {};
+            }
+        }
+        static_cast<void>(host.take_errors());
+    }
+    std::string_view last = input_of(life.back());
+    SQUALL_ASSERT(last.ends_with(step_end));
+    last.remove_suffix(step_end.size());
+    host.send(fmt::format(R"({},"inspect":true{})", last, step_end));
+    InspectedStep step;
+    try {
+        do {
+            step.lines.emplace_back(host.receive());
+        } while (dialect::value_at(step.lines.back(), "body.type") != R"("step_ok")");
+    } catch (const HostFailure&) {
+        // The step may be the one in which the host exits.
+    }
+    step.errors = host.take_errors();
+    return step;
 }
 
 std::map<std::string, std::string> Transcript::files(const std::string& hello_ok) const {

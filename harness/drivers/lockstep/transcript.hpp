@@ -51,6 +51,18 @@ class Transcript {
     [[nodiscard]] std::vector<std::string> first_difference(Host& host,
                                                             std::size_t steps_max) const;
 
+    struct InspectedStep {
+        std::vector<std::string> lines;
+        std::string errors;
+    };
+
+    /// Repeats one incarnation of a node on a host that was just greeted, up to its last step
+    /// before that time, and asks for stacks in that step. Returns nothing if an earlier step
+    /// differs.
+    [[nodiscard]] InspectedStep inspect(Host& host,
+                                        history::NodeId node,
+                                        history::Time before) const;
+
     /// Returns each node's input, output and log, by their paths in the directory of a run.
     [[nodiscard]] std::map<std::string, std::string> files(const std::string& hello_ok) const;
 

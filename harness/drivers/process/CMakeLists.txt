@@ -26,7 +26,7 @@ squall_library(
           node/node_process.cpp
           node/preload.cpp
           node/preloaded_disk.cpp
-          node/trace_headers.cpp
+          node/stack_dump.cpp node/trace_headers.cpp
           node/unsynced_data.cpp
           node_exits.cpp
           process_cluster.cpp

@@ -22,6 +22,7 @@
 #include "harness/drivers/process/node/node_logs.hpp"
 #include "harness/drivers/process/node/node_process.hpp"
 #include "harness/drivers/process/node/node_versions.hpp"
+#include "harness/drivers/process/node/stack_dump.hpp"
 #include "harness/drivers/process/node/trace_headers.hpp"
 #include "harness/drivers/process/node_exits.hpp"
 #include "harness/drivers/process/service/service_wiring.hpp"
@@ -152,6 +153,16 @@ class WiredCluster final : public ProcessCluster, private FaultSurface {
         return std::max(wiring_->take_lag(), waits_.take_worst());
     }
 
+    std::map<NodeId, std::string> end_with_stacks() override {
+        std::map<NodeId, std::string> stacks;
+        for (const auto& [node, running] : nodes_) {
+            if (std::string dump = process::end_with_stacks(*running); !dump.empty()) {
+                stacks[node] = std::move(dump);
+            }
+        }
+        return stacks;
+    }
+
     Teardown stop() override {
         Teardown teardown = end_nodes(running());
         for (const NodeExited& crash : teardown.crashes) {
@@ -280,6 +291,7 @@ class WiredCluster final : public ProcessCluster, private FaultSurface {
     os::Command command(const Options& options, NodeId node, const std::string& directory) {
         os::Command command = wiring_->command(node, directory);
         command.environment.insert(options.environment.begin(), options.environment.end());
+        command.environment.emplace(python_stacks_variable, "1");
         // A plan without clock faults runs the nodes as they are.
         if (const auto clock = clocks_.find(node); clock != clocks_.end()) {
             command.environment.merge(clock_environment(options.clock_shim, clock->second->path()));

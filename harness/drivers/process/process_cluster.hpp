@@ -50,6 +50,9 @@ class ProcessCluster : public Cluster {
     /// stop is requested. Nothing is reported before it returns.
     virtual void start() = 0;
 
+    /// Ends the nodes whose runtimes can print their stacks, and returns these. Call `stop` next.
+    virtual std::map<NodeId, std::string> end_with_stacks() = 0;
+
     /// Ends every node: a graceful stop, then SIGKILL. Blocks, boundedly. Throws Failure when
     /// a node ended badly for want of space.
     virtual Teardown stop() = 0;

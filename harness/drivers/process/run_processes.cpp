@@ -29,6 +29,7 @@
 #include "harness/run/trace_setup.hpp"
 #include "harness/support/failure.hpp"
 #include "harness/support/os/user_namespace.hpp"
+#include "harness/systems/services/description.hpp"
 #include "harness/systems/system.hpp"
 #include "history/recorder.hpp"
 
@@ -113,6 +114,20 @@ std::vector<checker::Check> check_traces(const Plan& plan,
     }
     checks.insert(checks.end(), unreadable.begin(), unreadable.end());
     return checks;
+}
+
+/// A user's checker may need the data of nodes that have stopped gracefully.
+bool is_stuck(const Plan& plan,
+              const RecoveryFacts& recovery,
+              std::span<const history::Event> events) {
+    const auto service = services::definition_of(plan);
+    const checker::ProgressLimits limits{.recovery_bound = plan.recovery_bound,
+                                         .election_timeout = plan.timing.election_max,
+                                         .withheld = recovery.idle.withheld};
+    return !(service && service->checker) &&
+           (checker::progress_check(events, limits, {}).verdict == checker::Verdict::invalid ||
+            (recovery.observed &&
+             convergence_check(plan, recovery, false).verdict == checker::Verdict::invalid));
 }
 
 /// Adds the crashes that came too late for Run.
@@ -217,6 +232,9 @@ RunRecord run_processes(const Plan& plan, const ProcessOptions& options) {
             driver.drive(*cluster);
             record.elapsed = driver.now();
             record.remarks = cluster->remarks(driver.origin());
+            if (is_stuck(plan, run.recovery(), recorder.events())) {
+                record.stacks = cluster->end_with_stacks();
+            }
             // What a void run's nodes do when they are stopped is not looked at.
             teardown = cluster->stop();
             record.void_reason = teardown.broken_hook.reason;

@@ -86,7 +86,15 @@ void Trial::focus(const std::string& group) {
     for (const triage::Symptom& symptom : symptoms()) {
         if (symptom.group == group &&
             (!results().cause || results().cause->check != symptom.check)) {
-            experiment::name_cause(results(), record().events, traces(), {}, symptom.check);
+            if (auto* simulated = std::get_if<experiment::SimulatedRun>(&run_)) {
+                experiment::name_cause(*simulated, symptom.check);
+            } else {
+                experiment::name_cause(results(),
+                                       record().events,
+                                       traces(),
+                                       std::get<experiment::ProcessRun>(run_).messages,
+                                       symptom.check);
+            }
         }
     }
 }
@@ -163,7 +171,7 @@ Trial Simulator::run(const Plan& plan, const TrialOptions& options) {
                           options.traces ? experiment::SelfCheck::always : options.self_check,
                           options.process.environment,
                           options.cutoff);
-        if (!options.transcript) {
+        if (!options.transcript && done.results.verdict != RunVerdict::invalid) {
             done.transcript.reset();
         }
     } else {

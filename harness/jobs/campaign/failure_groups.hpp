@@ -38,6 +38,8 @@ struct FailureGroup {
         std::string harm = {};  ///< See search::harm_in. Shrinking preserves it.
         bool repeats = true;
         bool shrunk = false;
+        std::string headline = {};
+        std::vector<std::string> clues = {};  ///< Each line begins with its label.
     } example;
 
     [[nodiscard]] bool quarantined() const { return excused == failures; }

@@ -26,6 +26,14 @@ std::vector<std::string> group_details(const FailureGroups& groups, const Failur
         settings.push_back(fmt::format("{}={}", name, fmt::join(values, "|")));
     }
     const FailureGroup::Example& example = group.example;
+    if (group.known.empty() && !group.quarantined() && !example.clues.empty()) {
+        constexpr std::size_t clues_max = 8;
+        add("headline", example.headline);
+        for (const std::string& line :
+             std::span(example.clues).first(std::min(example.clues.size(), clues_max))) {
+            lines.push_back(history::visible_line(line));
+        }
+    }
     add("known", group.known);
     add("quarantined", group.quarantined() ? group.excuse : "");
     add("warning", example.repeats ? "" : "the run did not repeat: it is not deterministic");

@@ -20,6 +20,7 @@ squall_library(
           guessed_mapping.cpp
           host_process.cpp
           hosts.cpp
+          inspection.cpp
           live_line.cpp
           model_process.cpp
           node_log.cpp
@@ -34,6 +35,7 @@ squall_library(
           service.cpp
           shipped_hosts.cpp
           simulated_run.cpp
+          source_lines.cpp
           stored_verdict.cpp
           tested_system.cpp
           this_machine.cpp

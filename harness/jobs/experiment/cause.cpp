@@ -6,10 +6,14 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include "checker/catalogue.hpp"
+#include "harness/verdict/report/message_sequence.hpp"
 #include "harness/verdict/report/story.hpp"
 #include "harness/verdict/triage/evidence.hpp"
 #include "harness/verdict/triage/headline.hpp"
+#include "harness/verdict/triage/last_changes.hpp"
 #include "harness/verdict/triage/states.hpp"
+#include "harness/verdict/triage/stoppage.hpp"
 #include "harness/verdict/triage/symptom.hpp"
 
 namespace squall::harness::experiment {
@@ -56,6 +60,61 @@ Results headline_candidates(const Results& results,
     return kept;
 }
 
+void add_stoppage(const triage::Stoppage& stoppage, Results& results) {
+    const NodeNames names(results.plan);
+    std::vector<std::string> stage{names.in(fmt::format("from {:.1f} s to {:.1f} s, {}",
+                                                        history::to_seconds(stoppage.from),
+                                                        history::to_seconds(stoppage.to),
+                                                        stoppage.sentence)),
+                                   names.in(stoppage.figures)};
+    results.clues.push_back({.label = "stage", .lines = std::move(stage)});
+    Clue round{.label = fmt::format("{} times", stoppage.repeats), .lines = {}};
+    for (const NodeMessage* message : stoppage.round) {
+        round.lines.push_back(
+            fmt::format("{:.3f} s, {} to {}: {}",
+                        history::to_seconds(message->sent),
+                        names.name(message->from),
+                        names.name(message->to),
+                        message->text ? *message->text : report::message_label(*message)));
+    }
+    if (!round.lines.empty()) {
+        round.label = stoppage.repeats > 1 ? round.label : "example";
+        results.clues.push_back(std::move(round));
+    }
+}
+
+void add_clues(const checker::Check& stated,
+               const std::optional<triage::Stoppage>& stoppage,
+               const report::Material& material,
+               Results& results) {
+    results.clues.clear();
+    if (stoppage) {
+        add_stoppage(*stoppage, results);
+    } else if (const auto moment = report::moment_of(stated, material, results.monotonic_origin)) {
+        results.clues = triage::last_changes(
+            results, stated, *moment, material.events, {material.traces, material.messages});
+        for (Clue& clue : results.clues) {
+            clue.lines.front() = material.names.in(std::move(clue.lines.front()));
+        }
+    }
+    if ((stated.rule == "commit-quorum" || stated.rule == "election-quorum") &&
+        results.plan.nodes % 2 == 0 && !changes_members(results.plan)) {
+        results.clues.push_back(
+            {.label = "majority",
+             .lines = {fmt::format("the cluster has {} nodes, so a majority is {}",
+                                   results.plan.nodes,
+                                   results.plan.nodes / 2 + 1)}});
+    }
+    if (results.plan.nodes == 1 && results.plan.swarm && results.plan.has(Ability::lockstep) &&
+        checker::is_of_service(stated.name)) {
+        results.clues.push_back(
+            {.label = "one node",
+             .lines = {
+                 "this cluster has a single node, which must elect itself and commit alone",
+                 "if yours cannot, pass --nodes 3, or declare the limit nodes_min in hello_ok"}});
+    }
+}
+
 }  // namespace
 
 void name_cause(Results& results,
@@ -81,8 +140,26 @@ void name_cause(Results& results,
     } else {
         stated = &*std::ranges::find_if(candidates.checks, is_seen_by_clients);
     }
+    const auto stoppage = stated == nullptr
+                              ? std::nullopt
+                              : triage::stoppage_of(results, *stated, events, {traces, messages});
+    // The complete traces of our own Raft allow more specific sentences than its messages.
+    if (stoppage && !results.plan.has(Ability::full_record)) {
+        evidence.account = NodeNames(results.plan).in(stoppage->sentence);
+    }
+    const std::string earlier = results.cause ? results.cause->check : "";
     results.cause = triage::headline_of(candidates, events, evidence);
     if (stated != nullptr && results.cause) {
+        // Stored clues include stacks, which cannot be found again.
+        if (stated->name != earlier) {
+            add_clues(*stated,
+                      stoppage,
+                      {.events = events,
+                       .traces = traces,
+                       .messages = messages,
+                       .names = NodeNames(results.plan)},
+                      results);
+        }
         results.cause->check = stated->name;
         std::ranges::stable_partition(results.reasons, [stated](const std::string& reason) {
             return reason == stated->name + ": " + stated->reason;

@@ -11,8 +11,8 @@
 
 namespace squall::harness::experiment {
 
-/// Fills `results.cause`, and puts the reason of its check first. `traces`: per node in
-/// order; may be empty. `messages`: of a simulated run. `only`: the check to state, if any.
+/// Fills `results.cause` and `results.clues`, and puts the reason of its check first. `traces`: per
+/// node in order; may be empty. `messages` may be empty, too. `only`: the check to state, if any.
 void name_cause(Results& results,
                 std::span<const history::Event> events,
                 std::span<const checker::TraceRecord> traces,

@@ -13,6 +13,10 @@ void show_mapping(const RunRecord& record) {
     static std::array<std::atomic<bool>, 2> shown{};
     const bool accepted =
         std::ranges::any_of(record.rules, [](const auto& rule) { return rule.missing.empty(); });
+    // The mapping of a shipped host needs no review unless it fails.
+    if (accepted && !record.plan.library.system.empty()) {
+        return;
+    }
     if (!record.guessed_mapping.empty() && !shown.at(accepted ? 1 : 0).exchange(true)) {
         remark("squall: the message mapping of seed {}:\n{}",
                record.plan.seed,

@@ -13,6 +13,7 @@
 #include "harness/jobs/experiment/called_as.hpp"
 #include "harness/jobs/experiment/cause.hpp"
 #include "harness/jobs/experiment/guessed_mapping.hpp"
+#include "harness/jobs/experiment/inspection.hpp"
 #include "harness/jobs/experiment/partial_run.hpp"
 #include "harness/jobs/experiment/program_model.hpp"
 #include "harness/jobs/experiment/run_directory.hpp"
@@ -61,7 +62,7 @@ void warn_of_too_little_memory(const Plan& plan) {
 std::string to_lines(const std::vector<NodeMessage>& messages) {
     std::string lines;
     for (const NodeMessage& message : messages) {
-        lines += to_line(message, lines.empty());
+        lines += to_line(message, lines.empty(), true);
     }
     return lines;
 }
@@ -110,7 +111,8 @@ ProcessRun run_on_processes(const Plan& plan,
     run.results.squall = called_as();
     if (run.results.verdict == RunVerdict::invalid || run.results.verdict == RunVerdict::unknown) {
         run.traces = load_node_traces(directory, NodeNames(run.record.plan));
-        name_cause(run.results, run.record.events, run.traces->records);
+        name_cause(run.results, run.record.events, run.traces->records, run.messages);
+        inspect_real(run.results, run.record, {run.traces->records, run.messages});
         quote_logs(run.results, run.record.events, *run.traces);
     }
     return run;
@@ -118,6 +120,11 @@ ProcessRun run_on_processes(const Plan& plan,
 
 void write_process_run(const std::string& directory, const ProcessRun& run) {
     write_mapping(directory, run.record);
+    for (const auto& [node, dump] : run.record.stacks) {
+        write_file(
+            process::node_directory(directory, NodeNames(run.record.plan), node) + "/stacks.txt",
+            dump);
+    }
     write_file(directory + "/realised.json", to_json(run.record.realised));
     NodeTraces traces =
         run.traces ? *run.traces : load_node_traces(directory, NodeNames(run.record.plan));

@@ -6,6 +6,7 @@
 #include "harness/drivers/sim/trace_files.hpp"
 #include "harness/jobs/experiment/cause.hpp"
 #include "harness/jobs/experiment/guessed_mapping.hpp"
+#include "harness/jobs/experiment/inspection.hpp"
 #include "harness/jobs/experiment/node_log.hpp"
 #include "harness/jobs/experiment/output_file.hpp"
 #include "harness/jobs/experiment/run_directory.hpp"
@@ -65,10 +66,15 @@ report::Material simulated_material(const SimulatedRun& run,
 
 }  // namespace
 
-void name_cause(SimulatedRun& run) {
+void name_cause(SimulatedRun& run, std::string_view only) {
     sim::sort_traces(run.simulation.traces);
-    name_cause(
-        run.results, run.simulation.record.events, run.simulation.traces, run.simulation.messages);
+    const sim::Simulation& seen = run.simulation;
+    run.results.cause.reset();
+    name_cause(run.results, seen.record.events, seen.traces, seen.messages, only);
+    if (run.transcript) {
+        inspect_simulated(
+            run.results, seen.record.events, {seen.traces, seen.messages}, *run.transcript);
+    }
     if (run.results.verdict != RunVerdict::valid) {
         const std::vector<report::LogLine> logs = simulated_logs(run);
         run.results.log_excerpts =

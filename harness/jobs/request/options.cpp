@@ -26,6 +26,9 @@ namespace {
 using systems::Machine;
 
 void set_nodes(std::uint32_t nodes, bool from_zero, Plan& plan) {
+    if (nodes < plan.declared_limits.nodes_min) {
+        refuse("the system needs at least {} nodes", plan.declared_limits.nodes_min);
+    }
     plan.nodes = nodes;
     plan.nodes_from_zero = from_zero && systems::find_system(plan.system)->takes_node_names();
 }
@@ -514,12 +517,14 @@ constexpr auto option_table = std::to_array<Option>({
      .help = "Send a quarter of the values of register workloads as strings of up to this size",
      .apply = apply_value_bytes},
     {.name = "library",
+     .alias = "--source",
      .key = "program.library",
      .form = "DIRECTORY",
      .needs = {Ability::program},
      .works_with = every_source,
      .group = library_group,
-     .help = "Checkout of the library that a shipped system, such as etcd-raft, is built with"},
+     .help = "Checkout of the library that a shipped system, such as etcd-raft, is built with; for "
+             "mit-lab, your solution"},
     {.name = "library-version",
      .key = "program.library_version",
      .form = "VERSION",

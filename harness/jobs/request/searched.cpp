@@ -12,6 +12,7 @@
 #include "harness/systems/profile.hpp"
 #include "history/assert.hpp"
 #include "nemesis/restart.hpp"
+#include "workloads/workload.hpp"
 
 namespace squall::harness::request {
 namespace {
@@ -177,6 +178,13 @@ Plan Planner::searched(std::uint64_t seed, bool newest, const search::FeatureSet
         plan.operations_per_key = drawn.operations_per_key;
         plan.operation_timeout = drawn.operation_timeout;
         plan.limits = drawn.limits;
+    }
+    if (const std::vector<std::string> further = profile.system.further_workloads(plan);
+        !further.empty() && Draws(seed, "search/workload").percent(50)) {
+        plan.workload = Draws(seed, "search/further").one_of(further);
+        plan.operations_per_key =
+            std::min(plan.operations_per_key,
+                     workloads::find_workload(plan.workload)->operations_per_key_max());
     }
     const search::Scope scope{.newest = newest,
                               .real_time = true,

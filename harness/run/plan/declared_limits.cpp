@@ -41,6 +41,9 @@ std::string DeclaredLimits::words() const {
         parts.push_back(
             fmt::format("recovery within {:g} s", history::to_seconds(recovers_within)));
     }
+    if (nodes_min > 1) {
+        parts.push_back(fmt::format("at least {} nodes", nodes_min));
+    }
     return parts.empty() ? "" : fmt::format("; limits: {}", fmt::join(parts, ", "));
 }
 

@@ -15,6 +15,7 @@ struct DeclaredLimits {
     /// All restarts of a run concern the same minority of the nodes.
     bool minority_restarts = false;
     history::Duration recovers_within{};  ///< The least Plan::recovery_bound. 0: the usual one.
+    std::uint32_t nodes_min = 0;          ///< The smallest cluster that works. 0: any.
 
     /// Returns how many different nodes of a cluster may restart in one run.
     [[nodiscard]] std::uint32_t restartable(std::uint32_t nodes) const;

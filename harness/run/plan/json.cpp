@@ -166,6 +166,7 @@ void map_declared_limits(PlanFields fields, DeclaredLimits& limits) {
     fields.if_set("log_in_memory", limits.log_in_memory);
     fields.if_set("minority_restarts", limits.minority_restarts);
     fields.if_set("recovers_within_ms", limits.recovers_within);
+    fields.if_set("nodes_min", limits.nodes_min);
     fields.finish();
 }
 
@@ -221,6 +222,7 @@ void map_optional_fields(PlanFields& fields, Plan& plan) {
     fields.if_set("strict_names", plan.strict_names);
     fields.if_set("ordered_journal", plan.ordered_journal);
     fields.if_set("full_recovery", plan.full_recovery);
+    fields.if_set("audit_workload_keys", plan.audit_workload_keys);
     fields.if_set("heavy_traffic_bytes", plan.heavy_traffic_bytes, {0, UINT32_MAX});
     fields.if_set("late_bound_ms", plan.late_bound);
     fields.if_set("audit", plan.audit);

@@ -32,6 +32,7 @@ void declare_limits(Plan& plan, const DeclaredLimits& limits) {
     all.log_in_memory = all.log_in_memory || limits.log_in_memory;
     all.minority_restarts = all.minority_restarts || limits.minority_restarts;
     all.recovers_within = std::max(all.recovers_within, limits.recovers_within);
+    all.nodes_min = std::max(all.nodes_min, limits.nodes_min);
     plan.recovery_bound = std::max(plan.recovery_bound, all.recovers_within);
     // Empty data directories are then no sign that kills were unforeseen.
     plan.kills_need_data = plan.kills_need_data && !all.minority_restarts;

@@ -196,8 +196,9 @@ struct Plan {
     /// The simulator runs this whole program of raft-node in the emulator, instead of its core:
     /// `own_node`, or the path of another build.
     std::string emulated_node;
-    bool swarm = false;  ///< All but the bug was drawn from the seed, by swarm_plan.
-    std::string bug;     ///< Zoo slug given to the nodes; empty = none.
+    bool audit_workload_keys = false;  ///< The audit's local reads also cover the workload's keys.
+    bool swarm = false;                ///< All but the bug was drawn from the seed, by swarm_plan.
+    std::string bug;                   ///< Zoo slug given to the nodes; empty = none.
     std::vector<std::string>
         fault_classes;  ///< Asked for: each must bite, else the run is *unknown*.
     Duration fault_interval = std::chrono::seconds(3);

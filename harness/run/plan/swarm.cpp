@@ -49,7 +49,8 @@ constexpr std::array<std::string_view, 7> classes{
     "partition", "kill", "pause", "packet", "ramp", "clock", "disk"};
 
 void draw_nodes(Draws& draws, const SwarmOptions& options, Plan& plan) {
-    plan.nodes = options.nodes.value_or(draws.one_of(cluster_sizes));
+    plan.nodes = options.nodes.value_or(std::max(
+        draws.one_of(cluster_sizes), options.host == nullptr ? 0 : options.host->limits.nodes_min));
     NodeTiming& timing = plan.timing;
     timing.heartbeat = draws.time(20, 80);
     timing.election_min = timing.heartbeat * draws.between(3, 7);

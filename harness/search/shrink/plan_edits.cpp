@@ -156,7 +156,8 @@ Plan cut_at(const Plan& plan, Time limit) {
 }
 
 std::optional<Plan> without_node(const Plan& plan, NodeId node) {
-    if (plan.nodes <= 1 || node < 1 || node > plan.nodes) {
+    if (plan.nodes <= std::max(1U, plan.declared_limits.nodes_min) || node < 1 ||
+        node > plan.nodes) {
         return std::nullopt;
     }
     const Renumbering renumber(node);

@@ -100,7 +100,7 @@ class Sketch {
   public:
     Sketch(const ObservedRun& run, const Language& language, std::uint32_t nodes)
         : language_(language), plan_(run.plan) {
-        plan_.nodes = nodes;
+        plan_.nodes = std::max(nodes, plan_.declared_limits.nodes_min);
         plan_.concurrency = 1;
         plan_.pinned_clients = 0;
         plan_.leader_by_writes = true;

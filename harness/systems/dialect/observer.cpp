@@ -7,6 +7,7 @@
 #include <fmt/format.h>
 
 #include "harness/systems/dialect/decode.hpp"
+#include "harness/systems/dialect/quote.hpp"
 #include "harness/systems/dialect/recognizer.hpp"
 
 namespace squall::harness::dialect {
@@ -16,18 +17,6 @@ using checker::rules::Members;
 using checker::rules::Setup;
 
 constexpr const char* unrecognized = "recognized peer messages (see --message-mapping)";
-
-/// Keeps both ends, because the long part is usually a list of entries in the middle.
-std::shared_ptr<const std::string> abridged(std::string_view json) {
-    constexpr std::size_t end_bytes = 140;
-    std::string text(json.substr(0, json.size() > 2 * end_bytes ? end_bytes : json.size()));
-    if (text.size() < json.size()) {
-        text.append(" ... ").append(json.substr(json.size() - end_bytes));
-    }
-    std::ranges::replace_if(
-        text, [](char letter) { return letter < ' ' || letter > '~'; }, '?');
-    return std::make_shared<const std::string>(std::move(text));
-}
 
 bool has_no_log(const Setup& setup, const Mapping& mapping) {
     return setup.variants.no_log || std::ranges::count(mapping.variants, "no_log") > 0;
@@ -188,7 +177,7 @@ Decoded Observer::sent(NodeId from, NodeId to, std::string_view line, Time now) 
     }
     const std::string_view json = value_at(line, "body");
     auto message = std::make_shared<Message>(
-        Message{.from = from, .to = to, .sent = now, .text = abridged(json)});
+        Message{.from = from, .to = to, .sent = now, .text = quote_of(json)});
     if (!parts_->read(json, message)) {
         parts_->rules.may_have_forwarded(from);
         return nullptr;
@@ -279,6 +268,7 @@ void Observer::conclude(RunRecord& record) {
 }
 
 void annotate(NodeMessage& logged, const Decoded& decoded) {
+    logged.text = decoded ? decoded->text : nullptr;
     if (!decoded || decoded->kind > Kind::snapshot_response ||
         (decoded->term == 0 && !decoded->pre_vote)) {
         return;
@@ -297,6 +287,7 @@ void annotate(NodeMessage& logged, const Decoded& decoded) {
     logged.index =
         message.log ? message.log->index : message.index.value_or(message.commit.value_or(0));
     logged.origin = message.origin;
+    logged.commit = message.commit;
     logged.entries = message.entries.size();
     logged.agreed = message.granted;
     logged.pre_vote = message.pre_vote;

@@ -26,12 +26,15 @@ void describe(const raft::Message& said, NodeMessage& message) {
                    [&](const raft::AppendRequest& append) {
                        message.index = append.previous.index;
                        message.entries = append.entries.size();
+                       message.commit = append.commit;
                    },
                    [&](const raft::AppendReply& append) {
                        message.index = append.success ? append.match : append.previous;
                        message.agreed = append.success;
                    },
-                   [&](const raft::Heartbeat& heartbeat) { message.index = heartbeat.commit; },
+                   [&](const raft::Heartbeat& heartbeat) {
+                       message.commit = message.index = heartbeat.commit;
+                   },
                    [](const raft::HeartbeatReply&) {},
                    [&](const raft::SnapshotChunk& chunk) { message.index = chunk.last.index; },
                    [&](const raft::SnapshotReply& reply) {

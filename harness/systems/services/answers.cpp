@@ -98,7 +98,10 @@ NodeReply classify_response(const Description& service,
     }
     const bool good = is_good(answer);
     const Read* read = read_for(service, request);
-    if (read != nullptr && std::ranges::count(read->none_status, answer.status) > 0) {
+    if (read != nullptr &&
+        (std::ranges::count(read->none_status, answer.status) > 0 ||
+         (!good && !read->none.empty() &&
+          answer.body.substr(0, answer.body.find_last_not_of("\r\n") + 1) == read->none))) {
         return {.value = history::Value()};
     }
     if (std::optional<NodeReply> nothing = found_no_key(service, request, answer)) {
@@ -174,6 +177,7 @@ Observed observed_in(const StatusQuestion& question, const HttpAnswer& answer) {
     observed.term = static_cast<std::uint64_t>(
         std::max<std::int64_t>(0, number.as_int() == nullptr ? 0 : *number.as_int()));
     observed.role = leads ? "leader" : "follower";
+    observed.role_from_status = true;
     return observed;
 }
 

@@ -341,6 +341,11 @@ Check replicas_check(const RunRecord& record,
             check.details.push_back(
                 fmt::format("n{}: {}", node, history::printable(history::to_text(digest))));
         }
+    } else if (!record.replicas.difference.empty()) {
+        check.reason = fmt::format("the replicas still differ {:g} s after the final reads: {}",
+                                   to_seconds(record.plan.recovery_bound),
+                                   record.replicas.difference);
+        check.evidence = faults_since(record, Time{});
     } else if (!record.replicas.unanswered.empty()) {
         check.verdict = Verdict::unknown;
         check.reason = fmt::format("{} did not respond to local reads or digest requests",
@@ -371,7 +376,17 @@ AuditVerdict judge_audit(const RunRecord& record,
     if (!plan.audit) {
         return {};
     }
-    const std::vector<history::Operation> audit = history::pair(record.audit_events).operations;
+    std::vector<history::Operation> audit = history::pair(record.audit_events).operations;
+    if (plan.audit_workload_keys) {
+        // The run has compared these reads, whose keys are not written once.
+        std::set<std::string_view> keys;
+        std::ranges::transform(operations, std::inserter(keys, keys.end()), [](const auto& each) {
+            return std::string_view(each.key);
+        });
+        std::erase_if(audit, [&keys](const auto& each) {
+            return each.function == "local-read" && keys.contains(each.key);
+        });
+    }
     if (!plan.model_program.empty()) {
         // Only the model knows what a read may return, but digests must agree under any model.
         ElementFates none;

@@ -11,6 +11,7 @@
 #include <fmt/ranges.h>
 
 #include "checker/coverage.hpp"
+#include "harness/run/serving.hpp"
 #include "harness/verdict/judge/loss_words.hpp"
 #include "history/fault_rows.hpp"
 #include "history/notes.hpp"
@@ -68,12 +69,13 @@ void remark_on_min_ok(const RunRecord& record, Results& results) {
 }
 
 /// The terminal has no table of faults, so an invalid run names the losses that are most likely to
-/// matter: the latest ones before the evidence of a violation, and after a crash only that node's.
+/// matter: the first ones after a write that is missing, and after a crash that node's latest.
 void remark_on_losses(const RunRecord& record, Results& results) {
     constexpr std::size_t shown_max = 3;
     if (results.verdict != RunVerdict::invalid) {
         return;
     }
+    Time since = Time::max();
     Time until = Time::max();
     for (const LiveFinding& finding : record.live_findings) {
         until = std::min(until, finding.at);
@@ -82,6 +84,14 @@ void remark_on_losses(const RunRecord& record, Results& results) {
         if (check.verdict == checker::Verdict::invalid && !check.evidence.empty() &&
             std::ranges::max(check.evidence) < record.events.size()) {
             until = std::min(until, record.events[std::ranges::max(check.evidence)].time);
+            for (const std::uint64_t index : check.evidence) {
+                const history::Event& event = record.events[index];
+                if (check.name == "linearizable" && is_successful_write(event)) {
+                    since = since == Time::max() ? event.time : std::max(since, event.time);
+                } else if (check.name == "durability") {
+                    since = std::min(since, event.time);
+                }
+            }
         }
     }
     for (const history::Event& event : record.events) {
@@ -103,15 +113,19 @@ void remark_on_losses(const RunRecord& record, Results& results) {
     if (rows.empty()) {
         return;
     }
-    const std::vector<history::FileLoss>& lost = rows.back().lost;
+    const auto first =
+        std::ranges::find_if(rows, [since](const auto& row) { return row.begin >= since; });
+    const history::FaultRow& chosen =
+        first != rows.end() && record.unplanned_exits.empty() ? *first : rows.back();
+    const std::vector<history::FileLoss>& lost = chosen.lost;
     std::vector<std::string> words;
     for (std::size_t i = 0; i < std::min(lost.size(), shown_max); ++i) {
         words.push_back(loss_words(lost[i], NodeNames(record.plan)));
     }
     results.remarks.push_back(
         fmt::format("the {} at {:.1f} s: {}{}",
-                    rows.back().cuts_power() ? "power loss" : "disk fault",
-                    history::to_seconds(rows.back().begin),
+                    chosen.cuts_power() ? "power loss" : "disk fault",
+                    history::to_seconds(chosen.begin),
                     fmt::join(words, "; "),
                     lost.size() > shown_max ? "; the report lists more" : ""));
 }

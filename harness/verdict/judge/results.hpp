@@ -69,6 +69,15 @@ struct Headline {
     std::string check = {};  ///< The violated check that it states; empty in older results.
 };
 
+/// A pointer to the cause of the headline's violation, such as a stack or the stage of an outage.
+struct Clue {
+    std::string label;               ///< One or two words.
+    std::vector<std::string> lines;  ///< They may contain the user's text.
+    /// For an event that belongs in the story: when it happened, and to which node.
+    std::optional<Time> at{};
+    NodeId node = 0;
+};
+
 /// What was tested, where that is not Squall's own.
 struct Tested {
     std::string name;
@@ -105,6 +114,7 @@ struct Results {
     std::optional<Shrinkage> shrunk_from;
     RunVerdict verdict = RunVerdict::valid;
     std::optional<Headline> cause;  ///< Nothing: no check is violated, or nobody has looked yet.
+    std::vector<Clue> clues{};
     /// Why it is not valid, worst first, a sentence each.
     std::vector<std::string> reasons;
     std::vector<checker::Check> checks;

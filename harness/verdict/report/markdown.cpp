@@ -353,6 +353,7 @@ std::string markdown(const Results& results,
     }
     out += other_reasons(results);
     out += cut_down(results);
+    append(out, quote_section("Where to look", clue_lines(results)));
     append_findings(out, results, story, how_it_happened(story, picture));
     if (const std::string undecided = undecided_words(results); !undecided.empty()) {
         append(out, plain(undecided) + "\n\n");
@@ -400,7 +401,14 @@ std::string issue_text(const Results& results,
         brief.evidence.clear();
         out += "## Evidence\n\n" + finding(brief, false);
     }
+    out += quote_section("Where to look", clue_lines(results));
     out += how_it_happened(story, "");
+    std::vector<std::string> losses = results.remarks;
+    std::erase_if(losses, [](const std::string& remark) {
+        return !remark.starts_with("the power loss at ") &&
+               !remark.starts_with("the disk fault at ");
+    });
+    out += quote_section("What the disk lost", losses);
     out += quote_section("Warnings and errors in the logs",
                          brief_quote_lines(results.log_excerpts, material.names, lines_max));
     out += quote_section("Most frequent error responses",

@@ -318,6 +318,13 @@ void map_result(ResultFields fields, Tested& tested) {
     fields.if_set("settings", tested.settings);
 }
 
+void map_result(ResultFields fields, Clue& clue) {
+    fields.always("label", clue.label);
+    fields.always("lines", clue.lines);
+    fields.if_set("at_ms", clue.at);
+    fields.if_set("node", clue.node);
+}
+
 void map_result(ResultFields fields, NodeQuote& quote) {
     fields.always("node", quote.node);
     fields.always("text", quote.text);
@@ -381,6 +388,7 @@ void map_result(ResultFields fields, Results& results) {
     map_timings(fields.at("timings"), results);
     fields.if_set("basis", results.basis);
     fields.if_set("cause", results.cause);
+    fields.if_set("clues", results.clues);
     fields.if_set("system", results.tested);
     map_node_quotes(fields, "log_excerpts", results.log_excerpts);
     map_node_quotes(fields, "error_responses", results.error_responses);

@@ -337,6 +337,20 @@ Story tell(const Results& results,
     if (cause) {
         all.insert(all.begin(), std::move(*cause));  // Before what it led to.
     }
+    for (const Clue& clue : results.clues) {
+        // A fault has a line already.
+        if (clue.at && !clue.lines.empty() && results.cause &&
+            results.cause->check == check->name &&
+            std::ranges::count(all, *clue.at, &Happening::at) == 0) {
+            Happening& line = all.emplace_back();
+            line.at = *clue.at;
+            line.weight = Weight::decisive;
+            line.kind = "log";
+            line.node = clue.node;
+            line.text = clue.lines.front();
+            line.mark = "log changes";
+        }
+    }
     std::transform(
         check->messages.rbegin(), check->messages.rend(), std::back_inserter(all), quote_line);
     all.push_back(violation(*check, story.moment, end));

@@ -5,6 +5,7 @@
 #include <iterator>
 #include <optional>
 
+#include "checker/catalogue.hpp"
 #include "harness/verdict/report/story.hpp"
 
 namespace squall::harness::report {
@@ -20,11 +21,15 @@ std::vector<NodeMessage> messages_of_story(const Results& results,
     if (first.check == nullptr || !first.moment) {
         return {};
     }
-    const std::optional<Time> since = begin_of(*first.check, events);
+    Time since = begin_of(*first.check, events).value_or(*first.moment);
+    for (const Clue& clue : results.clues) {
+        since = std::min(since, clue.at.value_or(since));
+    }
+    // The moment of an outage is the beginning of the period that was judged.
+    const Time until = checker::is_of_service(first.check->name) ? Time::max() : *first.moment;
     std::vector<NodeMessage> kept;
     std::ranges::copy_if(messages, std::back_inserter(kept), [&](const NodeMessage& message) {
-        return message.sent >= since.value_or(*first.moment) - before &&
-               message.sent <= *first.moment;
+        return message.sent >= since - before && message.sent <= until;
     });
     if (kept.size() > most) {
         kept.erase(kept.begin(), kept.end() - static_cast<std::ptrdiff_t>(most));

@@ -12,7 +12,7 @@
 namespace squall::harness::report {
 
 /// From shortly before the first operation or quoted message of the first violation to the
-/// violation. Empty if nobody knows when that was.
+/// violation, or to the end of an outage. Empty if nobody knows when that was.
 [[nodiscard]] std::vector<NodeMessage> messages_of_story(
     const Results& results,
     std::span<const history::Event> events,

@@ -123,6 +123,9 @@ std::string terminal_summary(const Results& results,
         out += results.cause->sentence + "\n";
     }
     out += verdict_sentence(results) + "\n" + finding_lines(results);
+    for (const std::string& line : clue_lines(results)) {
+        fmt::format_to(std::back_inserter(out), "  {}\n", line);
+    }
     if (const std::string undecided = undecided_words(results); !undecided.empty()) {
         fmt::format_to(std::back_inserter(out), "  {}\n", undecided);
     }

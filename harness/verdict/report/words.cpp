@@ -83,7 +83,9 @@ std::string last_words(const Results& results) {
             return "";
         }
         const std::string& log = check.details.at(1);
-        return ": " + shortened(rust_panic_in(log) ? root_cause(log) : message_of(line), 200);
+        const bool mere_last_line = !tells_why(line) && traced_cause(log).empty();
+        const std::string cause = rust_panic_in(log) || mere_last_line ? root_cause(log) : "";
+        return ": " + shortened(cause.empty() ? message_of(line) : cause, 200);
     }
     return "";
 }
@@ -270,6 +272,23 @@ std::string undecided_words(const Results& results) {
 std::string violation_words(const std::string& check) {
     const bool several = check.ends_with('s') && !check.ends_with("ss");
     return check + (several ? " are violated" : " is violated");
+}
+
+std::vector<std::string> clue_lines(const Results& results) {
+    constexpr std::size_t lines_max = 30;
+    constexpr std::size_t line_bytes_max = 400;
+    std::vector<std::string> lines;
+    for (const Clue& clue : results.clues) {
+        for (const std::string& line : clue.lines) {
+            const bool first = &line == clue.lines.data();
+            const std::string time =
+                first && clue.at ? fmt::format("{:.3f} s: ", history::to_seconds(*clue.at)) : "";
+            lines.push_back(shortened(
+                fmt::format("{:<10}  {}{}", first ? clue.label : "", time, line), line_bytes_max));
+        }
+    }
+    lines.resize(std::min(lines.size(), lines_max));
+    return lines;
 }
 
 std::span<const std::string> further_details(const checker::Check& check) {

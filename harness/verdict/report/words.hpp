@@ -109,4 +109,7 @@ using history::counted;
 /// "3172 ok, 41 fail, 97 info", without counts of zero; "none" if all are.
 [[nodiscard]] std::string counts_line(const OperationCounts& counts);
 
+/// Returns the clues as a table with a column of labels.
+[[nodiscard]] std::vector<std::string> clue_lines(const Results& results);
+
 }  // namespace squall::harness::report

@@ -1,17 +1,20 @@
 squall_library(
   squall_harness_triage COLD UNIT experiments
-  SOURCES circumstance.cpp
+  SOURCES blocked_tasks.cpp
+          circumstance.cpp
           client_view.cpp
           confirmation.cpp
           evidence.cpp
           group_names.cpp
           groups.cpp
           headline.cpp
+          last_changes.cpp
           outage.cpp
           reigns.cpp
           sentences.cpp
           service_view.cpp
           states.cpp
+          stoppage.cpp
           symptom.cpp
           trace_view.cpp
           unheard.cpp

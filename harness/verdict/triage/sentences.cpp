@@ -125,7 +125,7 @@ constexpr std::array sentences{
              "{} does not catch up while the healed cluster is idle"},
     Sentence{"convergence",
              "no node took over",
-             "no node takes over when the leader of the healed cluster is paused"},
+             "the healed cluster stops serving while one node is paused"},
     Sentence{"convergence",
              "no write is taken",
              "the cluster accepts no writes, although a majority is up and connected"},

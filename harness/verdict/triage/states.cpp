@@ -192,6 +192,9 @@ Cause cause_of(const Results& results,
     if (violation.anomaly == Anomaly::behind_while_idle) {
         return {violation.name, "a node does not catch up without new requests", violation.node};
     }
+    if (violation.anomaly == Anomaly::rival_leaders) {
+        return {violation.name, ""};
+    }
     if (violation.name == "convergence" && violation.anomaly) {
         return {violation.name,
                 violation.anomaly == Anomaly::nobody_served ? "no node took over"

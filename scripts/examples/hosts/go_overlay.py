@@ -109,6 +109,11 @@ def seed(go: Overlay) -> None:
         go.edit(name, r"(?<!func )\bruntime_rand\(\)", "simruntime.SimRand()", count)
     # Seeding the global generator would replace the nodes' own ones.
     go.edit("math/rand/rand.go", r"^func Seed\(.*", r"\g<0> return;")
+    # All nodes would share a generator in a package variable, which is usually seeded by the real clock.
+    go.import_runtime("math/rand/rng.go")
+    go.edit("math/rand/rng.go", r"^type rngSource struct \{", r"\g<0> simShared bool;")
+    go.begin("math/rand/rng.go", "Seed", "rng.simShared = rng.simShared || !simruntime.SimInitialized()")
+    go.begin("math/rand/rng.go", "Uint64", "if rng.simShared && simruntime.SimInNode() { return simruntime.SimRand() }")
     entropy = "crypto/internal/sysrand/rand.go"
     go.import_runtime(entropy)
     go.begin(entropy, "Read", "for i := range b { b[i] = byte(simruntime.SimRand()) }; return")
@@ -131,6 +136,13 @@ def forget_history(go: Overlay) -> None:
     go.begin("encoding/gob/type.go", "idToType lookupTypeInfo", "simSwitch()")
 
 
+def inspect(go: Overlay) -> None:
+    go.before("runtime/proc.go", "main", "fn := main_main", "simInitialized = true")
+    go.before("runtime/chan.go", "chansend1", "chansend", "simSend(c, elem)")
+    go.begin("os/proc.go", "Exit", "runtime.SimExit()")
+    go.files[go.source / "runtime/squall_inspect.go"] = (ADDED / "inspect.go").read_text()
+
+
 def generate(goroot: Path, version: tuple[int, int]) -> dict[Path, str]:
     """Returns the new content of each changed or added file. Raises Mismatch."""
     go = Overlay(goroot, version)
@@ -138,6 +150,7 @@ def generate(goroot: Path, version: tuple[int, int]) -> dict[Path, str]:
     schedule_atomics(go)
     seed(go)
     forget_history(go)
+    inspect(go)
     for package in ("runtime", "sync", MAPS, "encoding/gob"):
         go.files[go.source / package / "squall.go"] = (ADDED / f"{Path(package).name}.go").read_text()
     return go.files

@@ -124,6 +124,13 @@ class Programs(Store):
                                   text=True, capture_output=True, check=True).stderr
         self.assertRegex(replayed, r"(?s)the last words.*ended with signal 11.*ffi_call")
 
+    def test_a_stuck_program_shows_where_its_threads_wait(self):
+        self.assertRegex(self.threaded(1, "hang"), r'in n1 +a task waits.* at threaded_store.py:\d+ in <lambda>: "hang"')
+        subprocess.run(["cc", "-g", "-O1", "-o", self.folder / "crossed", HERE / "crossed_locks.c"], check=True)
+        output = self.squall(1, f"sim --seed 1 {SHORT} --faults none --no-shrink --bin ./crossed")
+        for words in "n1 has a cycle of locks", "(&first);  // BACKWARDS", "(&second);  // FORWARDS":
+            self.assertIn(words, output)
+
     def test_polling_lets_time_pass(self):
         self.threaded(0, "poll")
 
@@ -317,7 +324,7 @@ class Services(Case):
         text = (SYSTEMS / "raft-node-service.toml").read_text().replace("{folder}", str(SYSTEMS))
         (self.folder / "own.toml").write_text(text.replace("[node]\n", "[node]\nsurvives_restore = true\n"))
         self.squall(0, "sim --system own.toml --seed 1 --nodes 3 --time-limit 5 --rate 20 --no-shrink --faults restore")
-        self.assertIn("lost-durable-entries", self.checks("valid"))
+        self.assertIn("durable-hard-state", self.checks("valid"))
 
     def test_a_stop_hook_runs_or_is_left_out(self):
         hook = f'[node.stop]\ntimeout = "0.3s"\ncommand = ["{sys.executable}", "-Sc", "%s"]\n'
@@ -373,6 +380,13 @@ class OwnNode(Case):
 
 
 class RealTwin(Case):
+    def test_a_stuck_python_process_shows_its_stack(self):
+        output = self.squall(1, f"run --seed 1 {SHORT} --rate 30 --faults none --recovery-bound 1 --bin", sys.executable,
+                             "--", "-S", STORE, "hang")
+        self.assertRegex(output, r'in n1 +a task waits at threaded_store.py:\d+ in <lambda>: "hang"')
+        self.assertIn("most recent call first", self.read("nodes/1/stacks.txt"))
+        self.assertNotIn("Aborted", output + self.read("nodes/1/log"))
+
     """The same definitions on real processes."""
 
     def service(self, code, flags, more=""):

@@ -98,6 +98,7 @@ MISDEEDS = {
                                             os.getuid(), os.getresgid(), file=sys.stderr)),
     "huge": lambda: os.write(JOURNAL, bytes(48 << 20)),
     "spin": spin,
+    "hang": lambda: threading.Event().wait(),
     "poll": poll,
     "dial": dial,
 }

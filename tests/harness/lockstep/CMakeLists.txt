@@ -45,6 +45,9 @@ foreach(case IN ITEMS Runtime Guide Build)
   set_tests_properties(hosts.Go${case} PROPERTIES LABELS sim TIMEOUT 900 COST 8 SKIP_RETURN_CODE 77 RESOURCE_LOCK go)
 endforeach()
 
+add_test(NAME hosts.MitLab COMMAND ${Python3_EXECUTABLE} -B ${CMAKE_CURRENT_SOURCE_DIR}/lab_test.py $<TARGET_FILE:squall>)
+set_tests_properties(hosts.MitLab PROPERTIES LABELS "sim;hosts" TIMEOUT 900 COST 8 SKIP_RETURN_CODE 77 RESOURCE_LOCK go)
+
 add_test(NAME hosts.HashicorpRaft COMMAND ${Python3_EXECUTABLE} -B ${CMAKE_CURRENT_SOURCE_DIR}/hashicorp_test.py
                                           $<TARGET_FILE:squall>)
 set_tests_properties(hosts.HashicorpRaft PROPERTIES LABELS sim TIMEOUT 900 COST 8 SKIP_RETURN_CODE 77)

@@ -149,7 +149,7 @@ TEST(HealedCluster, FailoverMustSucceedHoweverReplicasAreCompared) {
         EXPECT_TRUE(run_passes(correct));
         EXPECT_EQ(run_basis(correct).failed_over, true);
         const Results stuck = audited_run(traits, observed_plan());
-        EXPECT_TRUE(mentions(stuck.reasons, "no node took over"));
+        EXPECT_TRUE(mentions(stuck.reasons, "did not serve again"));
         EXPECT_EQ(stuck.verdict, traits.tells_roles ? RunVerdict::invalid : RunVerdict::unknown);
     }
 }
@@ -164,7 +164,7 @@ TEST(HealedCluster, SystemWithoutRolesOwesAFailoverIfItServedWithoutThatNodeBefo
             event.fault->targets = {{1, ""}};
         }
     }
-    EXPECT_TRUE(run_fails(judge(record, {}), "no node took over"));
+    EXPECT_TRUE(run_fails(judge(record, {}), "did not serve again"));
 }
 
 TEST(HealedCluster, DamageFromTheFailoverIsDetected) {
@@ -187,7 +187,7 @@ TEST(HealedCluster, FailoverNeedsNoAudit) {
     plan.write_once_rate = 0;
 
     EXPECT_TRUE(run_passes(audited_run({}, plan)));
-    EXPECT_TRUE(run_fails(audited_run({.fails_over = false}, plan), "no node took over"));
+    EXPECT_TRUE(run_fails(audited_run({.fails_over = false}, plan), "did not serve again"));
     plan.full_recovery = false;
     EXPECT_TRUE(run_passes(audited_run({.fails_over = false}, plan)));
 }

@@ -4,6 +4,8 @@ squall_test(
           headline_test.cpp
           panics_test.cpp
           service_view_test.cpp
+          stacks_test.cpp
+          stoppage_test.cpp
           trace_view_test.cpp
           unheard_test.cpp
           withheld_test.cpp

@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "harness/systems/dialect/body.hpp"
+#include "harness/systems/dialect/quote.hpp"
 #include "nemesis/restart.hpp"
 
 namespace squall::harness::process {
@@ -63,6 +64,7 @@ LinkQueue::OnEnd WireObserver::carry(nemesis::Link link,
     logged.to = link.to;
     logged.name = type.empty() ? "other" : type.substr(0, type_bytes_max);
     dialect::annotate(logged, decoded);
+    logged.text = logged.text ? logged.text : dialect::quote_of(dialect::value_at(line, "body"));
     // Copies share the id, and the log shows the first of them.
     const auto id = std::make_shared<sim::MessageLog::Id>(
         origin_ || !logged.opaque() ? log_.add(at, std::move(logged)) : 0);

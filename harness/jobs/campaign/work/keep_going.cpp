@@ -30,6 +30,8 @@ namespace {
 
 void describe_example(const Results& results, FailureGroup::Example& example) {
     example.directory = results.directory;
+    example.headline = results.cause ? results.cause->sentence : "";
+    example.clues = report::clue_lines(results);
     example.replay = report::reproduce_command(results);
     for (const checker::Check& check : results.checks) {
         if (check.name == example.symptom.check && check.verdict == checker::Verdict::invalid) {

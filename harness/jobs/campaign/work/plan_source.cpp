@@ -9,7 +9,9 @@ PlanSource::PlanSource(const Campaign& campaign) : campaign_(campaign) {
             .swarm = [this](std::uint64_t seed) { return searched_plan(seed); },
             .scope =
                 simulated_ ? campaign.planner.simulated_scope() : search::Scope{.real_time = true},
-            .branches = simulated_});
+            .branches = simulated_,
+            // The rules see the disk of our own Raft at each step.
+            .probes = simulated_ && campaign.planner.common().starts_programs(Tier::simulation)});
     }
 }
 

@@ -72,6 +72,7 @@ type Limits struct {
 	LogInMemory      bool `json:"log_in_memory,omitempty"`
 	MinorityRestarts bool `json:"minority_restarts,omitempty"`
 	RecoversWithinMs int  `json:"recovers_within_ms,omitempty"`
+	NodesMin         int  `json:"nodes_min,omitempty"`
 }
 
 // Exclusion names fault classes that a node with these settings need not survive.
@@ -142,6 +143,11 @@ type Env struct {
 	Now  time.Duration // On the node's monotonic clock.
 	Rand *rand.Rand
 
+	// Inspected is set in the last step of a replay, in which each message to a peer reports its stack.
+	Inspected bool
+	// SenderStack replaces the stack of the next such message.
+	SenderStack string
+
 	node    Node
 	crashed bool
 	host    *host
@@ -153,6 +159,7 @@ type Env struct {
 //	env.Body("n2", "vote").Uint("term", term).Send()
 type Body struct {
 	env  *Env
+	dest string
 	line []byte
 }
 
@@ -172,7 +179,7 @@ func (e *Env) BodyOn(conn, dest, kind string) *Body {
 		line = append(append(line, `","conn":"`...), conn...)
 	}
 	line = append(append(line, `","body":{"type":"`...), kind...)
-	b.env, b.line = e, append(line, '"')
+	b.env, b.dest, b.line = e, dest, append(line, '"')
 	return b
 }
 
@@ -186,8 +193,19 @@ func (e *Env) release() {
 // Send sends the message, which must not be used afterwards.
 func (b *Body) Send() {
 	b.env.release()
+	if b.env.Inspected && b.dest[0] == 'n' {
+		b.env.reportSender(b.dest)
+	}
 	h := b.env.host
 	h.out, h.spare = append(append(h.out, b.line...), "}}\n"...), b
+}
+
+func (e *Env) reportSender(dest string) {
+	if e.SenderStack == "" {
+		e.SenderStack = string(debug.Stack())
+	}
+	e.Body("squall", "sender").Text("to", dest).Text("stack", e.SenderStack).Send()
+	e.SenderStack = ""
 }
 
 // named returns the line with the name of one more member.
@@ -442,6 +460,7 @@ func (h *host) handle(line JSON) {
 	m, dest := h.parse(line)
 	switch control := m.Src == "squall"; {
 	case control && m.Type == "step":
+		h.nodes[dest].Inspected = bytes.Contains(m.Body, []byte(`"inspect"`))
 		h.step(h.nodes[dest], time.Duration(m.Body.Get("now").Int()))
 	case control && m.Type == "start":
 		start := readStart(m.Body)

@@ -17,6 +17,7 @@ mod life;
 mod log;
 mod pending;
 mod serve;
+mod stack;
 mod store;
 #[cfg(feature = "tokio")]
 pub mod tokio;

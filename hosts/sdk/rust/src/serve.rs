@@ -112,6 +112,11 @@ impl Host {
             }
             Some("step") => {
                 let now = message.body["now"].as_u64().ok_or("now is missing")?;
+                if let (true, Some(node)) =
+                    (message.body["inspect"] == true, self.nodes.get_mut(&dest))
+                {
+                    node.lane.run(life::inspect);
+                }
                 self.step(&dest, now)?;
             }
             Some(kind @ ("start" | "stop")) => {

@@ -83,6 +83,7 @@ export function whatWasFound(run, timeline) {
   const rest = shown.filter((check) => check !== first && check !== worst && !rules.includes(check));
   return [
     h("section", {}, h("h2", {}, "Evidence"), others, worst ? finding(run, worst, timeline) : null, finding(run, first, timeline)),
+    run.clues.length ? h("section", {}, h("h2", {}, "Where to look"), h("pre", { tabindex: 0 }, run.clues.join("\n"))) : null,
     storySection(run.story),
     ...rules.map((check) => h("section", {}, h("h2", {}, "Broken rule"), finding(run, check, timeline))),
     rest.length || undecided

@@ -193,7 +193,7 @@ export function readRun(raw) {
  *   roles_dropped: number, snapshots: [number, boolean, number][], snapshots_total: number,
  *   commit: [number, number][], applied: [number, number][], durable: [number, number][] }} RawNode */
 
-/** @typedef {{ verdict: string, reason_is_headline: boolean, after_headline: string, reasons: string[], undecided: string, verdict_meaning: string, command: string,
+/** @typedef {{ verdict: string, reason_is_headline: boolean, after_headline: string, reasons: string[], undecided: string, clues: string[], verdict_meaning: string, command: string,
  *   again: import("./reproduce.js").WayAgain[], cut_down: string, whole_run: string, shrink_command: string, page_command: string,
  *   orders: Order[], cycle: import("./cycle.js").Cycle | null, basis: [string, string][], worth: string, never_hit: string[],
  *   rules: [string, string, string][],

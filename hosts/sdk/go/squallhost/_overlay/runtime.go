@@ -17,10 +17,14 @@ type SimNode struct {
 	OnPanic func(cause any)  // Nothing of the node runs afterwards.
 	Atomics bool             // OnPoint also precedes each operation of sync/atomic.
 
+	// OnSend precedes each send statement, but only if SimInspects is set.
+	OnSend func(channel, element unsafe.Pointer)
+
 	bubble       synctestBubble // Only for its clock and timers, and to mark goroutines.
 	random, salt uint64
 	failed       bool
 	locals       map[uintptr]*simLocal
+	holders      map[simLock][]simHolder
 }
 
 // SimGoroutine is part of each goroutine.
@@ -28,6 +32,9 @@ type SimGoroutine struct {
 	Atomic int32 // While positive, OnPoint is not called.
 	Points int32 // For OnPoint to count; blocking resets it.
 	waits  bool  // It needs the turn before it can run.
+
+	since   int64 // When it last blocked.
+	awaited simLock
 }
 
 type simLocal struct {
@@ -47,6 +54,9 @@ var (
 func NewSimNode(seed uint64) *SimNode {
 	n := new(SimNode)
 	n.random, n.bubble.id, n.locals = seed, bubbleGen.Add(1), map[uintptr]*simLocal{}
+	if SimInspects {
+		n.holders = map[simLock][]simHolder{}
+	}
 	return n
 }
 
@@ -185,7 +195,7 @@ func simParked(gp *g) {
 		if gp == simDriver.ptr() {
 			throw("squall: the driver blocked")
 		}
-		gp.sim.waits, gp.sim.Points = true, 0
+		gp.sim.waits, gp.sim.Points, gp.sim.since = true, 0, gp.bubble.now
 		simPassTurn()
 	}
 }

@@ -51,7 +51,11 @@ func (n *Node) lockSaved(file string) *savedFile {
 		n.saved[file] = f
 	}
 	if f.Lock(); f.log == nil {
-		log, records := squallhost.RecoverLog(n, n.Start.Files, file)
+		var disk squallhost.Disk = n
+		if n.SavesAtOnce {
+			disk = n.Env
+		}
+		log, records := squallhost.RecoverLog(disk, n.Start.Files, file)
 		for _, record := range records {
 			f.parts = patch(f.parts, record)
 		}

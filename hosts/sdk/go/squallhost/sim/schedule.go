@@ -7,6 +7,7 @@ import (
 	"math/rand"
 	"path"
 	"runtime"
+	"runtime/debug"
 	"strings"
 	"time"
 
@@ -39,13 +40,19 @@ func newPoints(tested []string) (*points, error) {
 func (p *points) contain(pc uintptr) bool {
 	entry := &p.cache[pc%uintptr(len(p.cache))]
 	if entry.pc != pc {
-		entry.pc, entry.tested = pc, false
-		function := runtime.FuncForPC(pc - 1).Name()
-		for _, prefix := range p.prefixes {
-			entry.tested = entry.tested || strings.HasPrefix(function, prefix)
-		}
+		entry.pc, entry.tested = pc, p.include(runtime.FuncForPC(pc-1).Name())
 	}
 	return entry.tested
+}
+
+// include tells whether the function or variable of this name belongs to a tested package.
+func (p *points) include(name string) bool {
+	for _, prefix := range p.prefixes {
+		if strings.HasPrefix(name, prefix) {
+			return true
+		}
+	}
+	return false
 }
 
 // The clock stands still during a step, so a loop that polls would never see a change. After this
@@ -69,6 +76,9 @@ func newScheduler(points *points, start squallhost.Start) scheduler {
 
 func (n *Node) reach(pc uintptr) {
 	if n.points.contain(pc) {
+		if n.lastPoints != nil {
+			n.lastPoints[runtime.SimSelf()] = debug.Stack()
+		}
 		n.Yield()
 	}
 }

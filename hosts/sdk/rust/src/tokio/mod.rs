@@ -11,6 +11,7 @@ compile_error!(
 mod calls;
 mod connection;
 mod schedule;
+mod tasks;
 mod timers;
 
 use std::cell::{Cell, RefCell};
@@ -156,6 +157,14 @@ impl Node for Tasks {
             let _ = parked.await;
             assert!(Instant::now() == expected, "only Squall may move the clock");
         });
+        if crate::life::is_inspected() {
+            self.runtime.block_on(async {
+                let (idle, parked) = oneshot::channel();
+                ON_IDLE.with(|slot| slot.set(Some(idle)));
+                tasks::begin_report();
+                let _ = ::tokio::spawn(parked).await;
+            });
+        }
         let tick = self.tick.map(|tick| self.reached + tick);
         let deadlines = [tick.or_else(schedule::next), timers::next()];
         deadlines.into_iter().flatten().min()

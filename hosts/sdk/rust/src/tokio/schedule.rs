@@ -9,6 +9,7 @@ use std::time::Duration;
 
 use ::tokio::task::JoinHandle;
 
+use super::tasks;
 use crate::entropy::Generator;
 use crate::{integer, now, random, stalled, Value};
 
@@ -31,9 +32,16 @@ thread_local! {
 /// Like `tokio::spawn`, with a scheduling point wherever the task starts or resumes.
 pub fn spawn<T: Send + 'static>(task: impl Future<Output = T> + Send + 'static) -> JoinHandle<T> {
     let (mut task, mut point) = (Box::pin(task), Point::default());
-    ::tokio::spawn(poll_fn(move |context| match point.poll(context) {
-        Poll::Ready(()) => task.as_mut().poll(context),
-        Poll::Pending => Poll::Pending,
+    let id = std::ptr::addr_of!(*task) as usize;
+    ::tokio::spawn(poll_fn(move |context| {
+        let mut result = Poll::Pending;
+        if tasks::reporting() || point.poll(context).is_ready() {
+            tasks::observe(id, context, |context| {
+                result = task.as_mut().poll(context);
+                result.is_pending()
+            });
+        }
+        result
     }))
 }
 

@@ -15,6 +15,9 @@ struct Life {
     stalled: BTreeSet<String>,
     output: Vec<u8>,
     crashed: bool,
+    /// Squall repeats this life in order to inspect its last step.
+    replay: bool,
+    inspected: bool,
 }
 
 impl Life {
@@ -53,8 +56,24 @@ pub fn begin(name: &str, start: &Value) {
         stalled: BTreeSet::new(),
         output: Vec::new(),
         crashed: false,
+        replay: std::env::var_os("SQUALL_INSPECT").is_some(),
+        inspected: false,
     };
     LIFE.with(|current| current.replace(Some(life)));
+}
+
+#[cfg(feature = "tokio")]
+pub fn is_replay() -> bool {
+    with(|life| life.replay)
+}
+
+#[cfg(feature = "tokio")]
+pub fn is_inspected() -> bool {
+    with(|life| life.inspected)
+}
+
+pub fn inspect() {
+    with(|life| life.inspected = life.replay)
 }
 
 pub fn begin_step(now: Duration, inbox: &[Message]) {
@@ -89,7 +108,10 @@ pub fn crash(message: &str) {
     let _ = LIFE.try_with(|life| {
         if let Ok(Some(life)) = life.try_borrow_mut().as_deref_mut() {
             if !std::mem::replace(&mut life.crashed, true) {
-                let body = json!({"type": "crashed", "message": message});
+                let mut body = json!({"type": "crashed", "message": message});
+                if life.inspected {
+                    body["stack"] = crate::stack::capture().into();
+                }
                 life.emit("squall", None, |out| write!(out, "{body}").unwrap());
             }
         }
@@ -98,6 +120,10 @@ pub fn crash(message: &str) {
 
 fn emit(dest: &str, conn: Option<&str>, body: impl FnOnce(&mut Vec<u8>)) {
     with(|life| {
+        if life.inspected && !life.crashed && dest.starts_with('n') {
+            let sender = json!({"type": "sender", "to": dest, "stack": crate::stack::capture()});
+            life.emit("squall", None, |out| write!(out, "{sender}").unwrap());
+        }
         if !life.crashed {
             life.emit(dest, conn, body);
         }

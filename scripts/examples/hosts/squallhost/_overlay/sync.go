@@ -11,30 +11,51 @@ import (
 
 func (m *Mutex) Lock() {
 	runtime.SimLockPoint(unsafe.Pointer(m), sys.GetCallerPC())
+	if runtime.SimInspects {
+		runtime.SimAcquire(unsafe.Pointer(m), false, sys.GetCallerPC(), m.realLock)
+		return
+	}
 	m.realLock()
 }
 
 func (m *Mutex) Unlock() {
+	if runtime.SimInspects {
+		runtime.SimRelease(unsafe.Pointer(m), false)
+	}
 	m.realUnlock()
 	runtime.SimLockPoint(unsafe.Pointer(m), sys.GetCallerPC())
 }
 
 func (m *RWMutex) Lock() {
 	runtime.SimLockPoint(unsafe.Pointer(m), sys.GetCallerPC())
+	if runtime.SimInspects {
+		runtime.SimAcquire(unsafe.Pointer(m), true, sys.GetCallerPC(), m.realLock)
+		return
+	}
 	m.realLock()
 }
 
 func (m *RWMutex) Unlock() {
+	if runtime.SimInspects {
+		runtime.SimRelease(unsafe.Pointer(m), true)
+	}
 	m.realUnlock()
 	runtime.SimLockPoint(unsafe.Pointer(m), sys.GetCallerPC())
 }
 
 func (m *RWMutex) RLock() {
 	runtime.SimLockPoint(unsafe.Pointer(m), sys.GetCallerPC())
+	if runtime.SimInspects {
+		runtime.SimAcquire(unsafe.Pointer(m), true, sys.GetCallerPC(), m.realRLock)
+		return
+	}
 	m.realRLock()
 }
 
 func (m *RWMutex) RUnlock() {
+	if runtime.SimInspects {
+		runtime.SimRelease(unsafe.Pointer(m), true)
+	}
 	m.realRUnlock()
 	runtime.SimLockPoint(unsafe.Pointer(m), sys.GetCallerPC())
 }

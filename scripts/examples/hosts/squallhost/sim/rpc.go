@@ -8,6 +8,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"reflect"
+	"runtime"
 	"time"
 
 	"squallhost"
@@ -21,11 +22,12 @@ const (
 
 type procedures struct {
 	methods map[string]reflect.Value
+	entries map[string]uintptr // The address of each method's code.
 	calls   map[uint64]chan squallhost.JSON
 }
 
 func newProcedures() procedures {
-	return procedures{map[string]reflect.Value{}, map[uint64]chan squallhost.JSON{}}
+	return procedures{map[string]reflect.Value{}, map[string]uintptr{}, map[uint64]chan squallhost.JSON{}}
 }
 
 // Register lets peers call the service's exported methods of the form Method(args, *reply), under the
@@ -34,7 +36,8 @@ func (n *Node) Register(service any) {
 	value := reflect.ValueOf(service)
 	for i := 0; i < value.NumMethod(); i++ {
 		if method := value.Method(i); method.Type().NumIn() == 2 && method.Type().In(1).Kind() == reflect.Pointer {
-			n.methods[reflect.Indirect(value).Type().Name()+"."+value.Type().Method(i).Name] = method
+			name := reflect.Indirect(value).Type().Name() + "." + value.Type().Method(i).Name
+			n.methods[name], n.entries[name] = method, value.Type().Method(i).Func.Pointer()
 		}
 	}
 }
@@ -50,7 +53,7 @@ func (n *Node) Call(peer, method string, args, reply any) bool {
 	encode(n.Body(peer, method).Uint("msg_id", id), argumentsField, args).Send()
 	select {
 	case body := <-done:
-		decode(body, replyField, reply)
+		n.decode(body, replyField, reply)
 		return true
 	case <-time.After(n.CallTimeout):
 		return false
@@ -74,11 +77,15 @@ func (n *Node) called(m squallhost.Message) {
 		panic(fmt.Sprintf("sim: %s called %q, but Register got no such Type.Method(args, *reply)", m.Src, m.Type))
 	}
 	args, reply := reflect.New(method.Type().In(0)), reflect.New(method.Type().In(1).Elem())
-	decode(m.Body, argumentsField, args.Interface())
+	n.decode(m.Body, argumentsField, args.Interface())
+	delete(n.lastPoints, runtime.SimSelf()) // Goroutines are reused.
 	for _, result := range method.Call([]reflect.Value{args.Elem(), reply}) {
 		if _, failed := result.Interface().(error); failed {
 			return
 		}
+	}
+	if n.Inspected {
+		n.SenderStack = n.handlerStack(n.entries[m.Type])
 	}
 	encode(n.Body(m.Src, m.Type+"_reply").Raw("in_reply_to", m.Body.Get("msg_id")), replyField, reply.Interface()).Send()
 }
@@ -102,7 +109,7 @@ func encode(body *squallhost.Body, field string, value any) *squallhost.Body {
 	return body.Base64("gob", exact.Bytes())
 }
 
-func decode(body squallhost.JSON, field string, into any) {
+func (n *Node) decode(body squallhost.JSON, field string, into any) {
 	var err error
 	if exact := body.Get("gob"); exact != nil {
 		err = gob.NewDecoder(bytes.NewReader(exact.Base64())).Decode(into)
@@ -111,5 +118,8 @@ func decode(body squallhost.JSON, field string, into any) {
 	}
 	if err != nil {
 		panic(fmt.Sprintf("sim: cannot receive %T: %v", into, err))
+	}
+	if n.Received != nil {
+		n.Received(into)
 	}
 }

@@ -5,7 +5,7 @@
 //
 // Each node has its own clock, timers, random numbers and schedule. One goroutine runs at a time,
 // until it blocks or reaches a scheduling point of the tested packages, so a host needs no locks.
-// Nodes must not share mutable globals, or use real files, sockets or cgo.
+// Nodes must not share mutable globals (see OwnGlobals), or use real files, sockets or cgo.
 package sim
 
 import (
@@ -35,12 +35,20 @@ type Node struct {
 	// CallTimeout limits Call. It starts as one second.
 	CallTimeout time.Duration
 
+	// SavesAtOnce makes Save block the whole node instead of the caller. Set it before Load.
+	SavesAtOnce bool
+	// Received optionally sees the pointer to the arguments or the reply of each call on arrival.
+	Received func(value any)
+
 	// Label optionally gives each write to a connection a type, and members such as `,"term":3`.
 	Label func(c *Conn, data []byte) (kind, members string)
 	// Observe optionally sees each write of a peer when Read reaches it.
 	Observe func(c *Conn, data []byte)
 	// AfterStep optionally runs in each step once all goroutines are blocked, as in Atomically.
 	AfterStep func()
+
+	world      *runtime.SimNode
+	lastPoints map[*runtime.SimGoroutine][]byte // Stacks, only in the step that Squall inspects.
 
 	handler Handler
 	started Gate
@@ -70,6 +78,7 @@ func Serve(hello squallhost.Hello, tested []string, start func(*Node) Handler) {
 	defer runtime.KeepAlive(os.Stdout)
 	os.Stdout = os.Stderr
 	time.Local = time.UTC
+	runtime.SimInspects = os.Getenv("SQUALL_INSPECT") != ""
 	debug.SetMemoryLimit(math.MaxInt64)
 	debug.SetMaxStack(64 << 20)
 	squallhost.Serve(extend(hello), func(env *squallhost.Env, with squallhost.Start) squallhost.Node {
@@ -80,6 +89,9 @@ func Serve(hello squallhost.Hello, tested []string, start func(*Node) Handler) {
 		// Programs seed generators with the time, so no two nodes may start at the same nanosecond.
 		epoch := 1e18 + with.Seed%1e5
 		l := &life{node: n, world: runtime.NewSimNode(uint64(with.Seed)), epoch: epoch, start: start}
+		if n.world = l.world; ownGlobals != nil {
+			l.globals = ownGlobals.fresh()
+		}
 		l.world.OnPoint, l.world.OnPanic = n.reach, n.crash
 		l.world.Atomics = squallhost.JSON(with.Settings).Get("atomics").Bool()
 		return l
@@ -107,10 +119,18 @@ type life struct {
 	epoch      int64               // The Unix time in nanoseconds at which Env.Now is 0.
 	start      func(*Node) Handler // Nil after the first step.
 	concluding bool                // AfterStep has not returned.
+	globals    *values             // Nil without OwnGlobals.
 }
 
 func (l *life) Step(inbox []squallhost.Message) (wake time.Duration) {
 	n := l.node
+	if l.globals != nil {
+		ownGlobals.load(l.globals)
+	}
+	if n.Inspected {
+		n.lastPoints = map[*runtime.SimGoroutine][]byte{}
+		defer l.reportTasks()
+	}
 	l.world.Enter(l.epoch + int64(n.Now))
 	defer func() {
 		if timer := l.world.Leave(); timer != 0 {
@@ -120,6 +140,9 @@ func (l *life) Step(inbox []squallhost.Message) (wake time.Duration) {
 	if start := l.start; start != nil {
 		l.start = nil
 		go func() {
+			if l.globals != nil {
+				ownGlobals.initialize()
+			}
 			n.handler = start(n)
 			n.started.set(false)
 		}()

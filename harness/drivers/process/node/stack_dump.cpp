@@ -1,0 +1,40 @@
+#include "harness/drivers/process/node/stack_dump.hpp"
+
+#include <filesystem>
+#include <sys/resource.h>
+
+#include <fmt/format.h>
+
+#include "harness/support/os/files.hpp"
+#include "harness/support/program_kind.hpp"
+
+namespace squall::harness::process {
+
+std::string end_with_stacks(NodeProcess& process) {
+    constexpr std::size_t dump_bytes_max = std::size_t{4} << 20U;
+    const std::optional<pid_t> id = process.id();
+    std::error_code error;
+    // The link cannot be read once the process has ended.
+    const std::filesystem::path program =
+        std::filesystem::read_symlink(fmt::format("/proc/{}/exe", id.value_or(0)), error);
+    const std::string& log = process.command().log_file;
+    const std::uintmax_t size = error ? 0 : std::filesystem::file_size(log, error);
+    if (error || !id) {
+        return "";
+    }
+    const std::string_view kind = obstacle_in(program, os::part_of);
+    const bool python = program.filename().string().starts_with("python");
+    if (!python && kind != "a Go program" && kind != "Java") {
+        return "";
+    }
+    const rlimit no_core{};
+    ::prlimit(*id, RLIMIT_CORE, &no_core, nullptr);
+    process.ask_to_end(python ? SIGABRT : SIGQUIT);
+    // Java keeps running, and is killed after this time.
+    static_cast<void>(process.finish(std::chrono::seconds(1)));
+    std::string dump = os::part_of(log, size, dump_bytes_max);
+    std::filesystem::resize_file(log, size, error);
+    return dump;
+}
+
+}  // namespace squall::harness::process

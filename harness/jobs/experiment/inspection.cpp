@@ -1,0 +1,264 @@
+#include "harness/jobs/experiment/inspection.hpp"
+
+#include <algorithm>
+#include <memory>
+#include <set>
+#include <utility>
+
+#include <fmt/format.h>
+#include <nlohmann/json.hpp>
+
+#include "checker/progress.hpp"
+#include "harness/jobs/experiment/emulated_host.hpp"
+#include "harness/jobs/experiment/host_process.hpp"
+#include "harness/jobs/experiment/source_lines.hpp"
+#include "harness/support/failure.hpp"
+#include "harness/systems/dialect/body.hpp"
+#include "harness/systems/dialect/quote.hpp"
+#include "harness/verdict/triage/blocked_tasks.hpp"
+#include "harness/verdict/triage/stoppage.hpp"
+
+namespace squall::harness::experiment {
+namespace {
+
+constexpr std::size_t quotes_max = 3;
+constexpr std::size_t suspects_max = 3;
+
+struct SentMessage {
+    std::string dest;
+    std::string stack;
+    std::string quote{};  ///< Empty if the message's own line is unknown.
+};
+
+/// What a node revealed in one step.
+struct Inspection {
+    std::vector<SentMessage> messages;
+    std::vector<Task> tasks;
+    std::string crash;  ///< Every text that may have the stack of its end.
+};
+
+std::string text_in(const nlohmann::json& object, const char* field) {
+    const auto found = object.find(field);
+    return found != object.end() && found->is_string() ? found->get<std::string>() : "";
+}
+
+std::optional<std::uint64_t> number_in(const nlohmann::json& object, const char* field) {
+    const auto found = object.find(field);
+    return found != object.end() && found->is_number_unsigned()
+               ? std::optional(found->get<std::uint64_t>())
+               : std::nullopt;
+}
+
+void read_inspected(std::string_view line, Inspection& found) {
+    const std::string_view raw_body = dialect::value_at(line, "body");
+    if (dialect::value_at(line, "dest") != R"("squall")") {
+        if (!found.messages.empty() && found.messages.back().quote.empty()) {
+            found.messages.back().quote = *dialect::quote_of(raw_body);
+        }
+        return;
+    }
+    const auto body = nlohmann::json::parse(raw_body, nullptr, false);
+    const std::string type = text_in(body, "type");
+    if (type == "sender") {
+        found.messages.push_back({text_in(body, "to"), text_in(body, "stack")});
+    } else if (type == "crashed") {
+        found.crash += text_in(body, "message") + "\n" + text_in(body, "stack");
+    } else if (type == "task") {
+        const std::optional<std::uint64_t> waited = number_in(body, "waited_ms");
+        found.tasks.push_back({.id = number_in(body, "id").value_or(0),
+                               .state = text_in(body, "state"),
+                               .stack = first_stack(text_in(body, "stack")),
+                               .waited = waited ? std::optional<Duration>(std::chrono::milliseconds(
+                                                      std::min<std::uint64_t>(*waited, UINT32_MAX)))
+                                                : std::nullopt,
+                               .awaits_lock = body.contains("holder"),
+                               .holder = number_in(body, "holder").value_or(0),
+                               .locked_at = first_stack(text_in(body, "locked_at"))});
+    }
+}
+
+class Inspector {
+  public:
+    Inspector(Results& results, const lockstep::Transcript& transcript)
+        : results_(results), transcript_(transcript) {}
+
+    /// Inspects the node's last step before that time.
+    [[nodiscard]] Inspection inspect(NodeId node, Time before) const {
+        const Plan& plan = results_.plan;
+        Inspection found;
+        try {
+            std::unique_ptr<lockstep::Host> host;
+            if (plan.has(Ability::emulation)) {
+                host = std::make_unique<EmulatedHost>(plan.start_bound);
+            } else {
+                host = std::make_unique<HostProcess>(
+                    plan.program,
+                    plan.start_bound,
+                    std::map<std::string, std::string>{{"SQUALL_INSPECT", "1"}});
+            }
+            const auto step = transcript_.inspect(*host, node, before);
+            for (const std::string& line : step.lines) {
+                read_inspected(line, found);
+            }
+            found.crash.insert(0, step.errors + "\n");
+        } catch (const Failure&) {
+            // The finding stands without its stacks.
+        }
+        return found;
+    }
+
+    void add_crash(NodeId node) {
+        // A crash is the node's last step, because it is never started again.
+        add_stack(results_, first_stack(inspect(node, Time::max()).crash));
+    }
+
+    void add_sender(const checker::QuotedMessage& message, std::vector<std::string>& lines) {
+        std::vector<SentMessage> sent = inspect(message.from, message.sent).messages;
+        if (std::ranges::count(sent, message.text, &SentMessage::quote) > 0) {
+            std::erase_if(sent,
+                          [&](const SentMessage& each) { return each.quote != message.text; });
+        }
+        // A replaced node has a new name, but its messages are told apart by their text.
+        const std::string dest = fmt::format("n{}", message.to);
+        std::erase_if(sent, [&](const SentMessage& each) {
+            return each.dest != dest && each.quote != message.text;
+        });
+        std::vector<Stack> stacks;
+        std::ranges::transform(sent, std::back_inserter(stacks), [](const SentMessage& each) {
+            return first_stack(each.stack);
+        });
+        std::vector<Stack*> all;
+        std::ranges::transform(
+            stacks, std::back_inserter(all), [](Stack& stack) { return &stack; });
+        add_source_lines(results_.plan, all);
+        // The innermost frames are often the same helper for all messages.
+        constexpr std::size_t frames_max = 3;
+        std::set<std::vector<std::string>> places;
+        for (const Stack& stack : stacks) {
+            places.insert(triage::stack_lines(stack, frames_max));
+        }
+        if (places.size() != 1) {
+            return;
+        }
+        std::string lead = fmt::format(
+            "{:.3f} s, n{} to n{}: ", history::to_seconds(message.sent), message.from, message.to);
+        for (const std::string& place : *places.begin()) {
+            lines.push_back(std::exchange(lead, "  called from ") + place);
+        }
+    }
+
+    static void add_stack(Results& results, Stack stack) {
+        constexpr std::size_t frames_max = 5;
+        add_source_lines(results.plan, std::array{&stack});
+        if (auto lines = triage::stack_lines(stack, frames_max); !lines.empty()) {
+            results.clues.insert(results.clues.begin(),
+                                 {.label = "stack", .lines = std::move(lines)});
+        }
+    }
+
+  private:
+    Results& results_;
+    const lockstep::Transcript& transcript_;
+};
+
+/// Returns whether the tasks show a lasting wait for a lock, which makes other nodes irrelevant.
+bool add_tasks(Results& results, NodeId node, std::vector<Task> tasks, bool only_locks) {
+    std::vector<Stack*> stacks;
+    for (Task& task : tasks) {
+        stacks.insert(stacks.end(), {&task.stack, &task.locked_at});
+    }
+    add_source_lines(results.plan, stacks);
+    triage::Blockage blockage = triage::blockage_of(tasks, 2 * results.plan.timing.election_max);
+    const bool locked = !blockage.summary.empty();
+    const std::string name = NodeNames(results.plan).name(node);
+    if (locked) {
+        results.cause->sentence += fmt::format("; {} {}", name, blockage.summary);
+    }
+    if (!blockage.lines.empty() && (locked || !only_locks)) {
+        results.clues.push_back({.label = "in " + name, .lines = std::move(blockage.lines)});
+    }
+    return locked;
+}
+
+/// The blamed node may be a healthy one, so all are searched for a lasting wait for a lock.
+std::vector<NodeId> nodes_to_inspect(const Results& results,
+                                     const checker::Check& check,
+                                     const std::optional<triage::Stoppage>& stoppage) {
+    std::vector<NodeId> nodes = stoppage ? stoppage->suspects : std::vector<NodeId>();
+    std::vector<NodeId> others = every_node(results.plan);
+    others.insert(others.begin(), check.node);
+    std::ranges::copy_if(others, std::back_inserter(nodes), [&nodes](NodeId node) {
+        return node != 0 && std::ranges::count(nodes, node) == 0;
+    });
+    nodes.resize(std::min(nodes.size(), suspects_max));
+    return nodes;
+}
+
+const checker::Check* stated_check(const Results& results) {
+    return results.cause ? triage::violated_check(results, results.cause->check) : nullptr;
+}
+
+bool is_outage(const checker::Check& check) {
+    return check.name == "progress" || check.name == "convergence" ||
+           check.name == "availability" || check.name == "unanswered";
+}
+
+}  // namespace
+
+void inspect_simulated(Results& results,
+                       std::span<const history::Event> events,
+                       const triage::NodesSaid& nodes,
+                       const lockstep::Transcript& transcript) {
+    const checker::Check* check = stated_check(results);
+    if (check == nullptr) {
+        return;
+    }
+    Inspector inspector(results, transcript);
+    std::vector<checker::QuotedMessage> quotes = check->messages;
+    if (check->name == "no-crash" && !checker::is_hang(check->reason)) {
+        inspector.add_crash(check->node);
+    } else if (is_outage(*check)) {
+        const auto stoppage = triage::stoppage_of(results, *check, events, nodes);
+        const std::vector<NodeId> suspects = nodes_to_inspect(results, *check, stoppage);
+        for (const NodeId node : suspects) {
+            const Time end = stoppage ? stoppage->to : Time::max();
+            if (add_tasks(
+                    results, node, inspector.inspect(node, end).tasks, node != suspects.front())) {
+                return;
+            }
+        }
+        for (const NodeMessage* message :
+             stoppage ? stoppage->round : std::vector<const NodeMessage*>()) {
+            quotes.push_back(
+                {message->from, message->to, message->sent, message->text ? *message->text : ""});
+        }
+    }
+    Clue senders{.label = "sent by", .lines = {}};
+    for (const checker::QuotedMessage& message :
+         std::span(quotes).first(std::min(quotes.size(), quotes_max))) {
+        inspector.add_sender(message, senders.lines);
+    }
+    if (!senders.lines.empty()) {
+        results.clues.push_back(std::move(senders));
+    }
+}
+
+void inspect_real(Results& results, const RunRecord& record, const triage::NodesSaid& nodes) {
+    const checker::Check* check = stated_check(results);
+    if (check != nullptr && check->name == "no-crash") {
+        const auto exit = std::ranges::find(record.unplanned_exits, check->node, &NodeExited::node);
+        if (exit != record.unplanned_exits.end()) {
+            Inspector::add_stack(results, first_stack(exit->last_words));
+        }
+    } else if (check != nullptr && is_outage(*check)) {
+        const NodeId node =
+            nodes_to_inspect(
+                results, *check, triage::stoppage_of(results, *check, record.events, nodes))
+                .front();
+        if (const auto dump = record.stacks.find(node); dump != record.stacks.end()) {
+            add_tasks(results, node, tasks_in(dump->second), false);
+        }
+    }
+}
+
+}  // namespace squall::harness::experiment

@@ -1,0 +1,32 @@
+// Finds the stage at which a cluster's recovery stopped: election, replication, commit, application
+// or response. It reads the second half of the period that a liveness check has judged, so that the
+// first attempts at recovery do not count. Each sentence states only what was observed. Pure.
+#pragma once
+
+#include <optional>
+#include <span>
+#include <string>
+#include <vector>
+
+#include "harness/verdict/triage/states.hpp"
+
+namespace squall::harness::triage {
+
+struct Stoppage {
+    std::string sentence;  ///< For the headline, such as "n2 rejects every append of leader n1".
+    std::string figures;
+    std::vector<NodeId> suspects;  ///< The nodes whose code to inspect, the likeliest first.
+    /// A request that keeps repeating, and its response if there is one. They point into the input.
+    std::vector<const NodeMessage*> round{};
+    std::size_t repeats = 0;
+    Time from{};
+    Time to{};
+};
+
+/// Returns nothing unless the violation is a lack of progress that the messages explain.
+[[nodiscard]] std::optional<Stoppage> stoppage_of(const Results& results,
+                                                  const checker::Check& violation,
+                                                  std::span<const history::Event> events,
+                                                  const NodesSaid& nodes);
+
+}  // namespace squall::harness::triage

@@ -1,0 +1,141 @@
+//go:build squall
+
+// Package lab runs a solution of the Raft lab of MIT's course 6.5840, formerly 6.824. It uses
+// reflection, because the solution's types differ by edition. hosts/mit-lab/build connects it.
+package lab
+
+import (
+	"fmt"
+	"os"
+	"reflect"
+	"runtime"
+	"slices"
+	"strconv"
+	"time"
+
+	"squallhost"
+	"squallhost/sim"
+)
+
+// electionMs is the solution's longest election timeout. The build measures it, and links again.
+var electionMs = "1000"
+
+// Solution is what the build has found out.
+type Solution struct {
+	Make          any // func(peers, me, persister, applyCh)
+	MakePersister any // func() *Persister
+	Packages      []string
+	// AsksFirst: the service offers each snapshot to CondInstallSnapshot, as in 2021 and 2022.
+	AsksFirst bool
+	// MayRepeat: applyCh may deliver an entry again, as until 2021.
+	MayRepeat bool
+}
+
+// Peer is the part of a ClientEnd that carries its calls.
+type Peer struct {
+	node *sim.Node
+	name string
+}
+
+// Call has the contract of ClientEnd.Call.
+func (p *Peer) Call(method string, args, reply any) bool {
+	return p.node.Call(p.name, method, args, reply)
+}
+
+type persister interface {
+	ReadRaftState() []byte
+	ReadSnapshot() []byte
+}
+
+// Disk is the part of a Persister that makes its content durable. It is nil until that was restored.
+type Disk struct {
+	node *sim.Node
+}
+
+// Saving begins a method that changes the persister. Defer the function that it returns.
+func (d *Disk) Saving(p persister) func() {
+	if d == nil {
+		return func() {}
+	}
+	d.node.Storage.Wait()
+	return func() {
+		d.node.Atomically(func() { d.node.Save(stateFile, p.ReadRaftState(), p.ReadSnapshot()) })
+	}
+}
+
+const stateFile = "raft"
+
+// restore returns the solution's own persister, with the content of the node's disk.
+func (s Solution) restore(node *sim.Node) reflect.Value {
+	p := reflect.ValueOf(s.MakePersister).Call(nil)[0]
+	state, snapshot := node.Load(stateFile, 0), node.Load(stateFile, 1)
+	switch saver := p.Interface().(type) {
+	case interface{ Save([]byte, []byte) }:
+		saver.Save(state, snapshot)
+	case interface{ SaveStateAndSnapshot([]byte, []byte) }:
+		saver.SaveStateAndSnapshot(state, snapshot)
+	default:
+		panic("fatal error: squall: the Persister has neither Save nor SaveStateAndSnapshot")
+	}
+	p.Elem().FieldByName("Squall").Set(reflect.ValueOf(&Disk{node}))
+	return p
+}
+
+// dropEmpty turns empty slices into nil, as the course's encoding does. Solutions rely on that.
+func dropEmpty(value reflect.Value) {
+	switch value.Kind() {
+	case reflect.Pointer:
+		dropEmpty(value.Elem())
+	case reflect.Struct:
+		for i := 0; i < value.NumField(); i++ {
+			dropEmpty(value.Field(i))
+		}
+	case reflect.Slice:
+		if value.Len() == 0 && value.CanSet() {
+			value.SetZero()
+		}
+	default:
+	}
+}
+
+func (s Solution) start(node *sim.Node) sim.Handler {
+	settings := squallhost.JSON(node.Start.Settings)
+	node.CallTimeout = time.Duration(settings.Get("rpc_timeout_ms").Int()) * time.Millisecond
+	node.SavesAtOnce = true
+	node.Received = func(value any) { dropEmpty(reflect.ValueOf(value)) }
+	create := reflect.ValueOf(s.Make)
+	peers := reflect.MakeSlice(create.Type().In(0), 0, len(node.Start.Founders))
+	for _, name := range node.Start.Founders {
+		end := reflect.New(peers.Type().Elem().Elem())
+		end.Elem().FieldByName("Squall").Set(reflect.ValueOf(&Peer{node, name}))
+		peers = reflect.Append(peers, end)
+	}
+	stored := s.restore(node)
+	applyCh := reflect.MakeChan(reflect.ChanOf(reflect.BothDir, create.Type().In(3).Elem()), 0)
+	service := newService(s, node, applyCh, stored.Interface().(persister).ReadSnapshot())
+	me := reflect.ValueOf(int(squallhost.ID(node.Name)) - 1)
+	service.attach(create.Call([]reflect.Value{peers, me, stored, applyCh})[0].Interface())
+	return service.handle
+}
+
+// Serve speaks the lock-step protocol until the input ends.
+func Serve(solution Solution) {
+	// The linker drops a package that has only types and constants.
+	solution.Packages = slices.DeleteFunc(solution.Packages, func(name string) bool { return !runtime.SimHasFunction(name + ".") })
+	timeout, err := strconv.Atoi(electionMs)
+	if err == nil {
+		err = sim.OwnGlobals(solution.Packages)
+	}
+	if err != nil {
+		fmt.Fprintln(os.Stderr, "mit-lab:", err)
+		os.Exit(1)
+	}
+	sim.Serve(squallhost.Hello{
+		ElectionTimeoutMs: timeout,
+		Traces:            []string{"apply", "snapshot"},
+		Faults:            []string{"partition", "packet", "pause", "clock", "kill"},
+		Stalls:            []string{"apply"},
+		Limits:            &squallhost.Limits{NodesMin: 3},
+		Settings:          map[string][]any{"snapshot_every": {10, 3, 50, 0}, "rpc_timeout_ms": {1000, 300, 3000}},
+	}, solution.Packages, solution.start)
+}

@@ -1,0 +1,113 @@
+"""The system mit-lab, and the reports that name lines of Go code: lab_test.py SQUALL"""
+import json
+import os
+import re
+import shutil
+import subprocess
+import sys
+import tempfile
+import unittest
+from pathlib import Path
+
+from hosts_test import EXAMPLES, ROOT, Case
+
+VOTE = "\t\trf.persist() // The vote must survive a restart.\n"
+ENTRIES = "\t\t\trf.persist() // The leader counts on these entries.\n"
+DELIVERY = "\t\trf.mu.Unlock() // The service may call Snapshot before it receives again.\n\t\tapplyCh <- message\n"
+# One program has all bugs, and $LAB_BUG chooses one.
+BUGS = {
+    VOTE: '\t\tif bug != "vote" { rf.persist() }\n',
+    ENTRIES: '\t\t\tif bug != "entries" { rf.persist() }\n',
+    DELIVERY: '\t\tif bug == "deadlock" {\n\t\t\tapplyCh <- message // HOLDS\n\t\t\trf.mu.Unlock()\n\t\t\tcontinue\n\t\t}\n'
+              '\t\trf.mu.Unlock()\n\t\tif bug == "skip" && applied == 5 { continue }\n\t\tapplyCh <- message // DELIVERS\n',
+    "\trf.committed, rf.commit =": '\tif lives++; lives > 1 { panic("shared variable") }\n'
+                                   '\tif bug == "term" { rf.Term = 0 }\n\trf.committed, rf.commit =',
+    "\tif index > rf.First {": '\tif bug == "fatal" { log.Fatal("no room") } // EXITS\n'
+                               '\tif bug == "twice" { rf.GetState() }\n\tif index > rf.First {',
+    "\tif rf.resetTimer(); !rf.holds(": '\tif bug == "rejects" {\n\t\trf.resetTimer()\n\t\treturn // REJECTS\n\t}\n'
+                                        '\tif args.Entries != nil && len(args.Entries) == 0 { panic("not nil") }\n'
+                                        "\tif rf.resetTimer(); !rf.holds(",
+    "rf.holds(majority, rf.Term) {": 'rf.holds(majority, rf.Term) && (bug != "commit" || majority < 4) {',
+    '\t"lab/labrpc"\n)': '\t"log"\n\t"os"\n\n\t"lab/labrpc"\n)\n\nvar bug, lives = os.Getenv("LAB_BUG"), 0',
+}
+
+
+def build(source, output):
+    done = subprocess.run([ROOT / "hosts/mit-lab/build", output], text=True, capture_output=True, check=False,
+                          env={**os.environ, "GOPROXY": "off", "SQUALL_LIBRARY": str(source)})
+    if "this host needs Go" in done.stderr:
+        raise unittest.SkipTest(done.stderr)
+    assert done.returncode == 0, done.stderr
+
+
+class Bugs(Case):
+    @classmethod
+    def setUpClass(cls):
+        source = Path(cls.enterClassContext(tempfile.TemporaryDirectory()))
+        shutil.copytree(EXAMPLES / "lab", source, dirs_exist_ok=True)
+        cls.text = (source / "raft/raft.go").read_text()
+        for old, new in BUGS.items():
+            assert cls.text.count(old) == 1, old
+            cls.text = cls.text.replace(old, new)
+        (source / "raft/raft.go").write_text(cls.text)
+        cls.host = source / "host"
+        build(source, cls.host)
+
+    def place(self, mark):
+        return f"raft.go:{self.text[:self.text.index(mark)].count(chr(10)) + 1} "
+
+    def sim(self, bug, flags="--faults none --nodes 3 --rate 20 --time-limit 4"):
+        self.environment["LAB_BUG"] = bug
+        return self.squall(1 if bug else 0, f"sim --seed 1 --jobs 1 --no-shrink {flags} --bin", self.host)
+
+    def test_the_probes_pass_a_correct_solution_with_its_own_package_variables(self):
+        self.assertIn("at least 3 nodes", self.sim("", "--search --seeds 10"))
+        self.assertIn("needs at least 3", self.squall(64, "sim --nodes 2 --bin", self.host))
+
+    def test_each_unsaved_promise_is_found_within_ten_plans_and_replays(self):
+        for bug in "vote", "term", "entries":
+            with self.subTest(bug):
+                self.assertRegex(self.sim(bug, "--search --seeds 10"), r"before +\S+ s: n\d was killed")
+                failed = self.checks("invalid")
+                self.assertTrue(failed & {"vote-once", "durable-acknowledgement"}, failed)
+                (self.folder / "plan.json").write_text(self.read("plan.json"))
+                self.squall(1, "sim --plan plan.json --no-shrink")
+
+    def test_a_deadlock_names_the_holder_of_the_lock_with_its_source(self):
+        output = self.sim("deadlock", "--faults none --nodes 3 --rate 200 --time-limit 2 --set snapshot_every=3")
+        self.assertRegex(output, rf"No progress: .* waits at {self.place('// HOLDS')}.* while it holds a lock")
+        for text in output, self.read("report.md"), self.read("report.html"):
+            self.assertIn("- message // HOLDS", text)
+        self.assertIn("a lock that the same task holds", self.sim("twice"))
+
+    def test_an_exit_and_a_wrong_delivery_have_their_lines(self):
+        self.assertRegex(self.sim("fatal"), rf"stack +{self.place('// EXITS')}")
+        self.assertRegex(self.sim("skip"), rf"(?s)delivered index 6 after index 4.*stack +{self.place('// DELIVERS')}")
+
+    def test_an_outage_names_its_stage(self):
+        output = self.sim("rejects")
+        self.assertRegex(output, r"No progress: n\d rejects every append of leader n\d")
+        self.assertRegex(output, rf'(?s)\d+ times .*"Success":false.*sent by .*{self.place("// REJECTS")}')
+        self.assertIn("does not commit entries that a majority has acknowledged", self.sim("commit"))
+        stored = json.loads(self.read("results.json"))["clues"][0]["lines"][1]
+        self.assertIn(stored, self.squall(1, "report runs/latest"))
+
+
+class Layouts(Case):
+    def test_the_edition_of_2020_has_relative_imports_and_no_module(self):
+        shutil.copytree(EXAMPLES / "lab", self.folder / "src", ignore=shutil.ignore_patterns("go.mod"))
+        for file in self.folder.glob("src/*/*.go"):
+            # Without a module, only a build constraint allows today's language.
+            text = file.read_text().replace('"lab/labrpc"', '"../labrpc"')
+            file.write_text("//go:build go1.22\n\n" + re.sub(r"\bSave\(", "SaveStateAndSnapshot(", text))
+        build(self.folder, self.folder / "host")
+        self.squall(0, "sim --seed 1 --nodes 3 --faults kill --rate 20 --time-limit 8 --bin ./host")
+
+    def test_a_directory_without_a_solution_is_refused(self):
+        self.assertIn("has the lab's `func Make", self.squall(3, "sim --system mit-lab --source ."))
+        self.assertIn("with --source", self.squall(64, "sim --system mit-lab"))
+
+
+if __name__ == "__main__":
+    result = unittest.main(argv=sys.argv[:1] + sys.argv[2:], exit=False).result
+    sys.exit(1 if not result.wasSuccessful() else 77 if result.skipped else 0)

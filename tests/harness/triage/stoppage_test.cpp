@@ -1,0 +1,115 @@
+#include "harness/verdict/triage/stoppage.hpp"
+
+#include <functional>
+
+#include <gtest/gtest.h>
+
+#include "harness/verdict/triage/last_changes.hpp"
+
+namespace squall::harness::triage {
+namespace {
+
+using std::chrono::milliseconds;
+
+/// Three nodes that exchange the same messages every 100 ms for ten seconds.
+class Rounds : public testing::Test {
+  protected:
+    Rounds() {
+        results_.plan.nodes = 3;
+        results_.plan.recovery_bound = std::chrono::seconds(10);
+        events_.back().time = std::chrono::seconds(10);
+    }
+
+    void send(NodeId from, NodeId to, const char* name, NodeMessage message) {
+        message.from = from;
+        message.to = to;
+        message.name = name;
+        message.fate = Fate::arrived;
+        message.sent = now_ += milliseconds(1);
+        message.received = message.sent + Duration(1);
+        messages_.push_back(std::move(message));
+    }
+
+    void append(NodeId to,
+                std::uint64_t commit,
+                std::optional<bool> accepted,
+                std::uint64_t term = 2) {
+        send(1, to, "append_request", {.term = term, .index = 7, .commit = commit});
+        if (accepted) {
+            send(to, 1, "append_reply", {.term = term, .index = 7, .agreed = *accepted});
+        }
+    }
+
+    void campaign(std::uint64_t term, bool granted) {
+        for (const NodeId voter : {2U, 3U}) {
+            send(1, voter, "vote_request", {.term = term});
+            send(voter, 1, "vote_reply", {.term = term, .agreed = granted});
+        }
+    }
+
+    std::string stage(const std::function<void(std::uint64_t)>& round, NodeId blamed = 0) {
+        messages_.clear();
+        for (std::uint64_t number = 1; number < 100; ++number) {
+            now_ = milliseconds(100 * number);
+            round(number);
+        }
+        const auto found =
+            stoppage_of(results_, {.name = "progress", .node = blamed}, events_, {{}, messages_});
+        return found ? found->sentence : "";
+    }
+
+    Results results_;
+    std::vector<history::Event> events_{2};
+    std::vector<NodeMessage> messages_;
+    Time now_{};
+};
+
+TEST_F(Rounds, ShowWhereAnElectionStops) {
+    EXPECT_EQ(stage([&](auto number) { number == 1 ? append(2, 7, true) : void(); }),
+              "no node campaigns or sends appends");
+    EXPECT_EQ(stage([&](auto) { campaign(5, false); }),
+              "n1 keeps requesting votes for term 5, and no leader emerges");
+    EXPECT_EQ(stage([&](auto number) { campaign(number, false); }),
+              "n1 requests votes, but no leader emerges");
+    EXPECT_EQ(stage([&](auto number) { campaign(number, true); }),
+              "n1 receives the votes of a majority, but sends no append");
+    EXPECT_EQ(stage([&](auto number) { append(2, 7, true, number); }), "the leader keeps changing");
+}
+
+TEST_F(Rounds, ShowWhereALeaderStops) {
+    const auto both =
+        [&](std::uint64_t commit, std::optional<bool> second, std::optional<bool> third) {
+            return [=, this](std::uint64_t) {
+                append(2, commit, second);
+                append(3, commit, third);
+            };
+        };
+    EXPECT_EQ(stage(both(7, false, false)), "n3 rejects every append of leader n1");
+    EXPECT_EQ(stage(both(7, std::nullopt, true), 2), "n2 does not respond to leader n1");
+    EXPECT_EQ(stage([&](auto) { append(2, 7, true); }, 3), "leader n1 sends nothing to n3");
+    EXPECT_EQ(stage(both(5, true, true), 2),
+              "leader n1 does not commit entries that a majority has acknowledged");
+    // One follower is enough for a majority, and a healthy cluster gets no sentence.
+    EXPECT_EQ(stage(both(7, true, false)), "");
+    EXPECT_EQ(stage(both(7, true, true)), "");
+}
+
+TEST_F(Rounds, ASnapshotIsEvidenceOnlyIfTheLogHasNotGrownSince) {
+    const auto clues = [&] {
+        return last_changes(results_,
+                            {.name = "no-crash", .node = 2},
+                            std::chrono::seconds(9),
+                            events_,
+                            {{}, messages_});
+    };
+    send(1, 2, "snapshot_chunk", {.term = 2, .index = 7});
+    ASSERT_EQ(clues().size(), 1U);
+    EXPECT_EQ(clues().front().lines.front(),
+              "n2 received a snapshot that n1 had sent 0.000 s earlier: index 7");
+    send(1, 2, "append_request", {.term = 2, .index = 7, .entries = 1});
+    send(2, 1, "append_reply", {.term = 2, .index = 8, .agreed = true});
+    EXPECT_TRUE(clues().empty());
+}
+
+}  // namespace
+}  // namespace squall::harness::triage
