@@ -128,7 +128,10 @@ class RustLibrary(Library):
         self.assertGreater(len(set(re.findall(r'"order":\[.*?\]', self.read("nodes/1/output.jsonl")))), 1)
         self.squall(1, f"{flags} --nodes 1 --rate 300 --faults stall --set defect=window --seeds 30 --jobs 1")
         self.assertEqual(self.checks("invalid"), {"linearizable"})
-        self.assertIn("no such term", self.squall(1, f"{flags} --nodes 1 --faults none --set defect=panic"))
+        self.assertRegex(self.squall(1, f"{flags} --nodes 1 --faults none --set defect=wait"),
+                         r"tasks wait.* at relay.rs:\d+ .*receiver.await;")
+        self.assertRegex(self.squall(1, f"{flags} --nodes 1 --faults none --set defect=panic"),
+                         r'(?s)no such term.*stack +relay.rs:\d+ .*assert!\(defect != "panic"')
         self.assertIn("no-crash", self.checks("invalid"))
         self.squall(2, f"{flags} --nodes 1 --rate 40 --faults none --set defect=clock")
         self.assertEqual(self.checks("unknown"), {"determinism"})

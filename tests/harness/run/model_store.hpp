@@ -45,6 +45,8 @@ struct StoreTraits {
     bool deposed_reads = false;  ///< A leader that is cut off reads locally until it gets a write.
     bool reads_locally = false;
     Time first_file = Time::max();
+    NodeId pretender = 0;  ///< Its status says that it leads, from 3 s on.
+    NodeId outdated = 0;   ///< It keeps the first value of each key.
 };
 
 /// Applies each operation at once, a millisecond before its response.
@@ -108,7 +110,9 @@ class ModelStore {
                 seen.applied = node == traits_.halted ? 0 : keys_.size();
             }
             if (traits_.tells_roles && seen.up) {
-                seen.role = node == leader_ ? "leader" : "follower";
+                const bool pretends = node == traits_.pretender && now_ > 3s;
+                seen.role = node == leader_ || pretends ? "leader" : "follower";
+                seen.role_from_status = traits_.pretender != 0;
                 seen.term = term_;
             }
             feed(seen);
@@ -172,6 +176,9 @@ class ModelStore {
         if (found == keys_.end()) {
             return {};
         }
+        if (node == traits_.outdated) {
+            return first_values_.at(key);
+        }
         const bool forgot = (traits_.all_forget || node == traits_.forgetful) &&
                             (key.starts_with("once") || key.starts_with("k10000")) &&
                             found->second.ordinal % 50 == 0;
@@ -232,6 +239,7 @@ class ModelStore {
             answer.value = value_at(leader_, request.key);
         } else {
             keys_[request.key] = {request.value, now_, keys_.size()};
+            first_values_.try_emplace(request.key, request.value);
         }
         const bool slow = request.function == "read" && now_ < 5s && invocation.op % 10 == 0;
         if (slow && traits_.slow_reads_lie) {
@@ -246,6 +254,7 @@ class ModelStore {
     RunRecord record_;
     std::multimap<Time, Input> queue_;
     std::map<std::string, Stored> keys_;
+    std::map<std::string, history::Value> first_values_;
     std::map<FaultId, std::vector<NodeId>> paused_;
     std::map<FaultId, std::string> effects_;
     NodeId leader_ = 1;

@@ -47,6 +47,23 @@ Basis run_basis(const Results& results) {
     return results.basis.value_or(Basis{});
 }
 
+TEST(RivalLeaders, FailConvergence) {
+    EXPECT_TRUE(run_passes(audited_run({.pretender = 1}, observed_plan())));
+    EXPECT_TRUE(
+        run_fails(audited_run({.offers = with_local_reads, .pretender = 3}, observed_plan()),
+                  "all claimed to lead"));
+}
+
+TEST(ReplicaThatIgnoresOverwrites, DiffersOnTheKeysOfTheWorkload) {
+    const StoreTraits broken{.offers = with_local_reads, .outdated = 3};
+    Plan plan = observed_plan();
+    EXPECT_TRUE(run_passes(audited_run(broken, plan)));
+
+    plan.audit_workload_keys = true;
+    EXPECT_TRUE(run_fails(audited_run(broken, plan), "replicas"));
+    EXPECT_TRUE(run_passes(audited_run({.offers = with_local_reads, .lag = 500ms}, plan)));
+}
+
 TEST(LateResponses, AreChecked) {
     const Results correct = audited_run({.slow_reads = 4s}, observed_plan());
 

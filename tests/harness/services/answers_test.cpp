@@ -42,6 +42,15 @@ TEST(ServiceAnswers, AnAbsentKeyIsQuotedOnlyIfItsResponseStatesAnError) {
     EXPECT_EQ(reply_in(etcd(), read, {200, R"({"header":{}})"}).text, "");
 }
 
+TEST(ServiceAnswers, TheTextForAnAbsentKeyCountsWithAnyStatus) {
+    Description service = etcd();
+    service.read.none = "no such key";
+
+    EXPECT_EQ(reply_in(service, read, {500, "no such key\n"}).status, Status::ok);
+    EXPECT_NE(reply_in(service, read, {500, "no such key yet"}).status, Status::ok);
+    EXPECT_NE(reply_in(etcd(), read, {500, ""}).status, Status::ok);
+}
+
 TEST(ServiceAnswers, ThatNestTooDeeplyAreNotUnderstood) {
     const std::string deep = std::string(100'000, '[') + std::string(100'000, ']');
 

@@ -35,6 +35,9 @@ async fn execute(shared: &Mutex<Store>, command: &Value, defect: &Value) -> Valu
         let _ = std::thread::spawn(now).join();
     } else if defect == "pause" {
         tokio::time::pause();
+    } else if defect == "wait" {
+        let (_sender, receiver) = tokio::sync::oneshot::channel::<()>();
+        let _ = receiver.await;
     }
     let mut response = store.apply(command);
     *shared.lock().unwrap() = store;
@@ -55,7 +58,7 @@ async fn run(start: Start, mut inbox: Inbox) {
     tokio::spawn(async move {
         while let Some(mut connection) = listener.recv().await {
             let state = served.clone();
-            tokio::spawn(async move {
+            squall_host::tokio::spawn(async move {
                 let command = read(&mut connection).await?;
                 let response = execute(&state.0, &command, &state.1).await;
                 write(&mut connection, &response).await
@@ -64,7 +67,7 @@ async fn run(start: Start, mut inbox: Inbox) {
     });
     while let Some(request) = inbox.recv().await {
         let (state, relays) = (state.clone(), start.name != "n1");
-        tokio::spawn(async move {
+        squall_host::tokio::spawn(async move {
             if relays {
                 let mut connection = Connection::connect("n1").await?;
                 write(&mut connection, &request.body).await?;
