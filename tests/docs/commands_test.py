@@ -21,7 +21,7 @@ ROOT = Path(__file__).resolve().parents[2]
 SKIPPED = 77
 # The messages of the scripts for a package that they cannot provide.
 UNAVAILABLE = re.compile(r"(squall: (could not (fetch|install) |no apt-get here|these packages are missing)"
-                         r"|found no supported libraft).*")
+                         r"|found no supported libraft|this host needs Go).*")
 
 # By prefix. Every other command is run.
 NOT_RUN = {

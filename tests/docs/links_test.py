@@ -79,7 +79,7 @@ class Manual(unittest.TestCase):
     def test_size_limits(self):
         readme, guides = ROOT / "README.md", list(ROOT.glob("docs/guides/*.md"))
         self.assertLessEqual(len(readme.read_text().splitlines()), 110)
-        self.assertLessEqual(len(guides), 10)
+        self.assertLessEqual(len(guides), 11)
         self.assertEqual([guide.name for guide in guides if words(guide) > 1200], [])
         self.assertLessEqual(sum(map(words, counted_pages())), 58000)
 

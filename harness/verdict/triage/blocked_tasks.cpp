@@ -83,7 +83,8 @@ std::vector<std::string> stack_lines(const Stack& stack, std::size_t frames_max)
     std::vector<std::string> lines;
     for (const Frame& frame : stack) {
         if (lines.size() < frames_max && is_tested_code(frame)) {
-            lines.push_back(place_of(frame) + (frame.source.empty() ? "" : ": " + frame.source));
+            // A closing brace, where a function returns, would tell nothing.
+            lines.push_back(place_of(frame) + (frame.source.size() < 2 ? "" : ": " + frame.source));
         }
     }
     return lines;

@@ -76,6 +76,13 @@ TEST_F(Rounds, ShowWhereAnElectionStops) {
     EXPECT_EQ(stage([&](auto number) { append(2, 7, true, number); }), "the leader keeps changing");
 }
 
+TEST_F(Rounds, ClaimNoSilenceAfterDecodingHasEnded) {
+    EXPECT_EQ(stage([&](auto number) {
+                  number < 30 ? append(2, 7, true) : send(1, 2, "AppendEntries", {});
+              }),
+              "");
+}
+
 TEST_F(Rounds, ShowWhereALeaderStops) {
     const auto both =
         [&](std::uint64_t commit, std::optional<bool> second, std::optional<bool> third) {

@@ -24,6 +24,7 @@ var electionMs = "1000"
 type Solution struct {
 	Make          any // func(peers, me, persister, applyCh)
 	MakePersister any // func() *Persister
+	Name          string
 	Packages      []string
 	// AsksFirst: the service offers each snapshot to CondInstallSnapshot, as in 2021 and 2022.
 	AsksFirst bool
@@ -131,6 +132,7 @@ func Serve(solution Solution) {
 		os.Exit(1)
 	}
 	sim.Serve(squallhost.Hello{
+		Library:           solution.Name,
 		ElectionTimeoutMs: timeout,
 		Traces:            []string{"apply", "snapshot"},
 		Faults:            []string{"partition", "packet", "pause", "clock", "kill"},
