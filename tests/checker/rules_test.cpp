@@ -504,11 +504,12 @@ TEST(MessageRules, AFindingQuotesTheContradiction) {
     wire.respond(wire.ask(3, 2, 2));
     const auto checks = wire.rules.checks();
     const Check& check = *std::ranges::find(checks, "vote-rules", &Check::name);
-    ASSERT_EQ(check.messages.size(), 3U);
+    ASSERT_EQ(check.messages.size(), 4U);
     EXPECT_EQ(check.node, 2U);
     EXPECT_EQ(check.messages[0].sent, wire.now);
     EXPECT_EQ(check.messages[1].text, "vote request (term 2, last entry 0 of term 0)");
     EXPECT_EQ(check.messages[2].text, "append response (term 1, accepted)");
+    EXPECT_TRUE(check.messages[3].text.starts_with("append request")) << check.messages[3].text;
 }
 
 TEST(MessageRules, ARuleWithoutEvidenceIsNotChecked) {

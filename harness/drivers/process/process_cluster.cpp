@@ -155,6 +155,9 @@ class WiredCluster final : public ProcessCluster, private FaultSurface {
 
     std::map<NodeId, std::string> end_with_stacks() override {
         std::map<NodeId, std::string> stacks;
+        if (wiring_->checks_stopped_nodes()) {
+            return stacks;
+        }
         for (const auto& [node, running] : nodes_) {
             if (std::string dump = process::end_with_stacks(*running); !dump.empty()) {
                 stacks[node] = std::move(dump);

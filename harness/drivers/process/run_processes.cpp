@@ -29,7 +29,6 @@
 #include "harness/run/trace_setup.hpp"
 #include "harness/support/failure.hpp"
 #include "harness/support/os/user_namespace.hpp"
-#include "harness/systems/services/description.hpp"
 #include "harness/systems/system.hpp"
 #include "history/recorder.hpp"
 
@@ -116,18 +115,15 @@ std::vector<checker::Check> check_traces(const Plan& plan,
     return checks;
 }
 
-/// A user's checker may need the data of nodes that have stopped gracefully.
 bool is_stuck(const Plan& plan,
               const RecoveryFacts& recovery,
               std::span<const history::Event> events) {
-    const auto service = services::definition_of(plan);
     const checker::ProgressLimits limits{.recovery_bound = plan.recovery_bound,
                                          .election_timeout = plan.timing.election_max,
                                          .withheld = recovery.idle.withheld};
-    return !(service && service->checker) &&
-           (checker::progress_check(events, limits, {}).verdict == checker::Verdict::invalid ||
-            (recovery.observed &&
-             convergence_check(plan, recovery, false).verdict == checker::Verdict::invalid));
+    return checker::progress_check(events, limits, {}).verdict == checker::Verdict::invalid ||
+           (recovery.observed &&
+            convergence_check(plan, recovery, false).verdict == checker::Verdict::invalid);
 }
 
 /// Adds the crashes that came too late for Run.

@@ -105,13 +105,20 @@ void add_clues(const checker::Check& stated,
                                    results.plan.nodes,
                                    results.plan.nodes / 2 + 1)}});
     }
-    if (results.plan.nodes == 1 && results.plan.swarm && results.plan.has(Ability::lockstep) &&
+    if (stated.rule == "one-vote" && !stated.messages.empty() &&
+        stated.reason.find(fmt::format("for {} ", material.names.name(stated.node))) !=
+            std::string::npos) {
+        results.clues.push_back(
+            {.label = "own vote",
+             .lines = {"a node that campaigns or leads in a term counts as voting for itself"}});
+    }
+    if (results.plan.nodes == 1 && results.plan.swarm && !results.plan.has(Ability::full_record) &&
         checker::is_of_service(stated.name)) {
         results.clues.push_back(
             {.label = "one node",
              .lines = {
                  "this cluster has a single node, which must elect itself and commit alone",
-                 "if yours cannot, pass --nodes 3, or declare the limit nodes_min in hello_ok"}});
+                 "if yours cannot, pass --nodes 3, or let a host declare the limit nodes_min"}});
     }
 }
 

@@ -88,8 +88,7 @@ void resolve_addresses(std::span<Stack* const> stacks) {
 /// A compiler may have replaced the beginning of the path by the name of a module.
 fs::path find_source(const Plan& plan, const std::string& file) {
     std::error_code ignored;
-    const fs::path folder =
-        plan.program.empty() ? "." : fs::path(plan.program.front()).parent_path();
+    const fs::path folder = fs::path(node_program(plan, "")).parent_path();
     if (file.starts_with('/')) {
         return fs::is_regular_file(file, ignored) ? file : "";
     }
@@ -110,8 +109,7 @@ std::string source_of(const Plan& plan, const Frame& frame) {
     // A stack is the program's own text, so it must not make Squall quote any other file.
     constexpr auto extensions = std::to_array<std::string_view>(
         {".go", ".py", ".rs", ".java", ".c", ".cc", ".cpp", ".cxx", ".h", ".hpp", ".hxx"});
-    const std::string& program =
-        frame.object.empty() && !plan.program.empty() ? plan.program.front() : frame.object;
+    const std::string program = frame.object.empty() ? node_program(plan, "") : frame.object;
     if (std::error_code ignored;
         std::ranges::count(extensions, path.extension().string()) == 0 ||
         (path.extension() != ".py" &&

@@ -169,7 +169,9 @@ request::Request with_library_flags(const Context& context, request::Request ask
 
 /// Returns why an optional shipped system cannot run here, or nothing. Its definition is
 /// well-formed, so that fails only for lack of its program.
-std::string obstacle_to_shipped(const Context& context, const Program& program) {
+std::string obstacle_to_shipped(const Context& context,
+                                const Program& program,
+                                bool optional_library) {
     try {
         Plan probe = request::locate(with_library_flags(context, program.request), context.machine);
         if (!probe.service_file.empty()) {
@@ -177,7 +179,7 @@ std::string obstacle_to_shipped(const Context& context, const Program& program) 
         }
         return "";
     } catch (const std::runtime_error& error) {
-        if (program.request.has("library")) {
+        if (program.request.has("library") && !optional_library) {
             throw;  // The suite exists to test that checkout.
         }
         return error.what();
@@ -190,9 +192,11 @@ void read_system(TomlFields& fields, const Context& context, Program& program) {
         program.request.add(name, text, request::Rank::file, fields.place(name));
     };
     bool optional = false;
+    bool optional_library = false;
     bool host = false;
     std::string bin;
     fields.read("optional", optional);
+    fields.read("optional_library", optional_library);
     fields.read("host", host);
     fields.read("bin", bin);
     fields.read("emulate", program.emulated);
@@ -230,8 +234,9 @@ void read_system(TomlFields& fields, const Context& context, Program& program) {
     program.chooses_library =
         program.request.has("library") || program.request.has("library-version");
     if (optional && shipped) {
-        program.missing =
-            context.uses_optional ? obstacle_to_shipped(context, program) : "it is not needed";
+        program.missing = context.uses_optional
+                              ? obstacle_to_shipped(context, program, optional_library)
+                              : "it is not needed";
     }
     std::vector<Placed> arguments;
     fields.read_list("arguments", arguments, limits::list_max);

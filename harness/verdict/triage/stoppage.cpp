@@ -61,6 +61,10 @@ JudgedPeriod judged_period(const Results& results,
                     : history::begins(event, history::RunPhase::settle)) {
             period.from = event.time;
         }
+        if (violation.anomaly == checker::Anomaly::behind_while_idle &&
+            history::begins(event, history::RunPhase::final_reads)) {
+            end = period.to = event.time;
+        }
         period.to = bounded && event.index == violation.evidence.back() ? event.time : period.to;
     }
     if (violation.name == "progress" && violation.node == 0) {
@@ -499,7 +503,12 @@ class StageFinder {
                                      }).size();
         const Messages replies =
             only(of_clients_, [node](const NodeMessage& message) { return message.from == node; });
-        if (requests < several || std::ranges::any_of(replies, &NodeMessage::agreed) ||
+        // These errors are results of executed requests.
+        const auto is_served = [](const NodeMessage* reply) {
+            return reply->agreed || reply->word == "key-does-not-exist" ||
+                   reply->word == "key-already-exists" || reply->word == "precondition-failed";
+        };
+        if (requests < several || std::ranges::any_of(replies, is_served) ||
             (!extent.commit && !replies.empty())) {
             return std::nullopt;
         }

@@ -281,7 +281,7 @@ TEST(SampledSides, FollowThePlanUnlessASampleWouldHideTheirDifference) {
 TEST_F(ScriptedCompare, PlansForTheFirstReleaseUseOnlyItsFeatures) {
     using enum compare::work::NodeVersion;
     for (const auto version : {fixed_members, newest}) {
-        const compare::work::RealPlans plans({}, session, {}, version);
+        const compare::work::RealPlans plans({}, session, {}, version, Tier::processes);
         bool needs_more = false;
         for (std::uint64_t seed = 1; seed <= 50; ++seed) {
             const Plan plan = plans(compare::work::node_profile, seed);

@@ -37,7 +37,7 @@ std::string complaint(const std::string& patch) {
 }
 
 TEST(Patches, AreBadOnesAndHarmlessOnes) {
-    EXPECT_EQ(patches().size(), 31U + 24U + 12U + 11U + 5U + 6U + 15U);
+    EXPECT_EQ(patches().size(), 31U + 24U + 12U + 11U + 5U + 6U + 30U);
 }
 
 TEST(Patches, FitTheRaftOfToday) {

@@ -28,7 +28,8 @@ BUGS = {
                                         '\tif args.Entries != nil && len(args.Entries) == 0 { panic("not nil") }\n'
                                         "\tif rf.resetTimer(); !rf.holds(",
     "rf.holds(majority, rf.Term) {": 'rf.holds(majority, rf.Term) && (bug != "commit" || majority < 4) {',
-    '\t"lab/labrpc"\n)': '\t"log"\n\t"os"\n\n\t"lab/labrpc"\n)\n\nvar bug, lives = os.Getenv("LAB_BUG"), 0',
+    '\t"lab/labrpc"\n)': '\t"log"\n\t"os"\n\n\t"lab/labrpc"\n)\n\nvar bug, lives = os.Getenv("LAB_BUG"), 0\n'
+                           'func init() { os.Stdout.WriteString("printing is harmless\\n") }',
 }
 
 
@@ -62,7 +63,7 @@ class Bugs(Case):
 
     def test_the_probes_pass_a_correct_solution_with_its_own_package_variables(self):
         self.assertIn("at least 3 nodes", self.sim("", "--search --seeds 10"))
-        self.assertIn("needs at least 3", self.squall(64, "sim --nodes 2 --bin", self.host))
+        self.assertIn("needs at least 3", self.squall(64, "sim --seed 1 --nodes 2 --bin", self.host))
 
     def test_each_unsaved_promise_is_found_within_ten_plans_and_replays(self):
         for bug in "vote", "term", "entries":
@@ -104,8 +105,8 @@ class Layouts(Case):
         self.squall(0, "sim --seed 1 --nodes 3 --faults kill --rate 20 --time-limit 8 --bin ./host")
 
     def test_a_directory_without_a_solution_is_refused(self):
-        self.assertIn("has the lab's `func Make", self.squall(3, "sim --system mit-lab --source ."))
-        self.assertIn("with --source", self.squall(64, "sim --system mit-lab"))
+        self.assertIn("has the lab's `func Make", self.squall(3, "sim --seed 1 --system mit-lab --source ."))
+        self.assertIn("with --source", self.squall(64, "sim --seed 1 --system mit-lab"))
 
 
 if __name__ == "__main__":

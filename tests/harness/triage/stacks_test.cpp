@@ -8,9 +8,9 @@ namespace squall::harness::triage {
 namespace {
 
 using std::chrono::seconds;
-using testing::ElementsAre;
-using testing::HasSubstr;
-using testing::IsEmpty;
+using ::testing::ElementsAre;
+using ::testing::HasSubstr;
+using ::testing::IsEmpty;
 
 std::vector<std::string> places_in(std::string_view text) {
     return stack_lines(first_stack(text), 5);
@@ -43,7 +43,8 @@ TEST(Stacks, OtherTextGivesNothing) {
                              "\tat ",
                              "goroutine ]:",
                              "hello\n\tworld\n"}) {
-        EXPECT_THAT(tasks_in(text), testing::Each(testing::Field(&Task::stack, IsEmpty()))) << text;
+        EXPECT_THAT(tasks_in(text), ::testing::Each(::testing::Field(&Task::stack, IsEmpty())))
+            << text;
         EXPECT_LE(places_in(text).size(), 1U) << text;
     }
 }

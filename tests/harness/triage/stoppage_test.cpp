@@ -12,7 +12,7 @@ namespace {
 using std::chrono::milliseconds;
 
 /// Three nodes that exchange the same messages every 100 ms for ten seconds.
-class Rounds : public testing::Test {
+class Rounds : public ::testing::Test {
   protected:
     Rounds() {
         results_.plan.nodes = 3;
@@ -81,6 +81,20 @@ TEST_F(Rounds, ClaimNoSilenceAfterDecodingHasEnded) {
                   number < 30 ? append(2, 7, true) : send(1, 2, "AppendEntries", {});
               }),
               "");
+}
+
+TEST_F(Rounds, CountTheErrorOfAnExecutedRequestAsService) {
+    const auto responding = [&](const char* word) {
+        return stage([&](auto number) {
+            append(2, number, true);
+            append(3, number, true);
+            send(0, 1, "request", {.client = 1});
+            send(1, 0, "reply", {.client = 1, .word = word});
+        });
+    };
+
+    EXPECT_EQ(responding("timeout"), "leader n1 commits entries, but completes no request");
+    EXPECT_EQ(responding("key-does-not-exist"), "");
 }
 
 TEST_F(Rounds, ShowWhereALeaderStops) {

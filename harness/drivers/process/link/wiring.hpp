@@ -160,6 +160,9 @@ class Wiring {
     /// How late its own threads were at worst, since this was last asked.
     [[nodiscard]] virtual Duration take_lag() { return {}; }
 
+    /// Returns whether a checker reads the nodes' files after they have stopped gracefully.
+    [[nodiscard]] virtual bool checks_stopped_nodes() const { return false; }
+
     /// Learns of every fault. It carries out member and hook faults, and reports their end.
     virtual void begin_fault(FaultId /*id*/, const nemesis::Fault& /*fault*/) {}
 

@@ -241,6 +241,10 @@ class ServiceWiring final : public Wiring {
 
     [[nodiscard]] Duration take_lag() override { return links_.take_lag(); }
 
+    [[nodiscard]] bool checks_stopped_nodes() const override {
+        return service_.checker.has_value();
+    }
+
     [[nodiscard]] std::vector<std::string> remarks(Time /*origin*/) const override {
         return control_.remarks();
     }

@@ -20,6 +20,16 @@ import (
 // electionMs is the solution's longest election timeout. The build measures it, and links again.
 var electionMs = "1000"
 
+// protocol keeps the descriptor of the standard output open.
+var protocol = os.Stdout
+
+// A solution may print, or give os.Stdout to a logger, while its packages initialize. The build makes
+// each of them import this one, so that it initializes first.
+func init() {
+	os.Stdout = os.Stderr
+	runtime.KeepAlive(protocol)
+}
+
 // Solution is what the build has found out.
 type Solution struct {
 	Make          any // func(peers, me, persister, applyCh)
