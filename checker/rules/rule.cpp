@@ -116,7 +116,7 @@ constexpr auto rows = std::to_array<RuleEntry>({
      "{} forgot its term or its vote in a restart"},
     {Rule::persistent_log, "persistent-log", "durable-acknowledgement", "§3.8",
      evidence_set({appends, acknowledgements, restarts, intact_history}),
-     "{} restarted with a log that contradicts its acknowledgements"},
+     "The log of {} contradicts what it acknowledged before a restart"},
     {Rule::read_committed, "read-committed", "read-rules", "§6.4",
      evidence_set({reads, read_positions, commits}),
      "{} served a read from a state that may lack committed entries"},

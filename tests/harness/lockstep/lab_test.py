@@ -20,7 +20,8 @@ BUGS = {
     ENTRIES: '\t\t\tif bug != "entries" { rf.persist() }\n',
     DELIVERY: '\t\tif bug == "deadlock" {\n\t\t\tapplyCh <- message // HOLDS\n\t\t\trf.mu.Unlock()\n\t\t\tcontinue\n\t\t}\n'
               '\t\trf.mu.Unlock()\n\t\tif bug == "skip" && applied == 5 { continue }\n\t\tapplyCh <- message // DELIVERS\n',
-    "\trf.committed, rf.commit =": '\tif lives++; lives > 1 { panic("shared variable") }\n'
+    "\trf.committed, rf.commit =": '\tlives++\n\tunnamed.counts[1]++\n\tunnamed.sum++\n'
+                                   '\tif lives+unnamed.counts[1]+unnamed.sum != 5 { panic("shared variable") }\n'
                                    '\tif bug == "term" { rf.Term = 0 }\n\trf.committed, rf.commit =',
     "\tif index > rf.First {": '\tif bug == "fatal" { log.Fatal("no room") } // EXITS\n'
                                '\tif bug == "twice" { rf.GetState() }\n\tif index > rf.First {',
@@ -29,6 +30,7 @@ BUGS = {
                                         "\tif rf.resetTimer(); !rf.holds(",
     "rf.holds(majority, rf.Term) {": 'rf.holds(majority, rf.Term) && (bug != "commit" || majority < 4) {',
     '\t"lab/labrpc"\n)': '\t"log"\n\t"os"\n\n\t"lab/labrpc"\n)\n\nvar bug, lives = os.Getenv("LAB_BUG"), 0\n'
+                           'var unnamed = &struct { sum int; counts []int }{0, []int{1, 2}}\n'
                            'func init() { os.Stdout.WriteString("printing is harmless\\n") }',
 }
 

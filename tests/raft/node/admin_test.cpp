@@ -138,6 +138,8 @@ TEST(Node, ThatFoundedAloneAndWasWipedServesNothing) {
     }
     for (const NodeId node : {2U, 3U}) {
         ASSERT_TRUE(await_members(cluster, node, "voters", std::vector<NodeId>{1, 2, 3}));
+        // In the joint configuration, the two could not elect a leader without the founder.
+        ASSERT_TRUE(await_members(cluster, node, "outgoing", std::vector<NodeId>{}));
     }
     cluster.kill(1);
     std::filesystem::remove_all(cluster.data_directory(1));

@@ -326,7 +326,7 @@ class CampaignLoop {
             return delete_run(run.results.directory);
         }
         if (groups_ != nullptr) {
-            groups_->add_other(results.plan);
+            groups_->add_other(results, rank == RunRank::undecided);
         }
         tally_.failed |= failed;
         rank = experiment::is_unrepeatable(results) ? std::max(rank, RunRank::fatal) : rank;

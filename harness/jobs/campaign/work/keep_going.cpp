@@ -88,6 +88,14 @@ KeepGoing::KeepGoing(const Campaign& campaign)
           fmt::format("{:%Y%m%dT%H%M%S}-groups", fmt::gmtime(std::time(nullptr))),
           campaign.options.out)) {}
 
+void KeepGoing::add_other(const Results& results, bool undecided) {
+    groups_.add_run(results.plan, false);
+    if (undecided && !results.reasons.empty() && !std::exchange(reported_undecided_, true)) {
+        SweepMeter::clear();
+        remark("squall: run {} is undecided: {}\n", groups_.runs(), results.reasons.front());
+    }
+}
+
 void KeepGoing::add_failure(Trial& trial) {
     const Results& results = trial.results();
     const bool simulated = executor_.deterministic();

@@ -26,8 +26,9 @@ class KeepGoing {
     /// Creates the campaign's directory. `campaign` must outlive this object.
     explicit KeepGoing(const Campaign& campaign);
 
-    /// Takes a run without a violation.
-    void add_other(const Plan& plan) { groups_.add_run(plan, false); }
+    /// Takes a run without a violation. It reports the first undecided one, because failures would
+    /// hide its reason.
+    void add_other(const Results& results, bool undecided);
 
     /// Takes an invalid run, and may move its directory.
     void add_failure(Trial& trial);
@@ -52,6 +53,7 @@ class KeepGoing {
     Simulator simulator_;  ///< Examples must not inherit state from the search's hosts.
     Executor& executor_ = campaign_.executor.deterministic() ? simulator_ : campaign_.executor;
     FailureGroups groups_;
+    bool reported_undecided_ = false;
 };
 
 }  // namespace squall::harness::campaign

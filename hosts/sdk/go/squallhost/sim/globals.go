@@ -7,7 +7,6 @@ import (
 	"flag"
 	"fmt"
 	"runtime"
-	"strings"
 	"unsafe"
 )
 
@@ -54,21 +53,8 @@ func OwnGlobals(packages []string) error {
 		return fmt.Errorf("package variables need a program with symbols and fixed addresses")
 	}
 	g := new(globals)
-	for _, symbol := range symbols {
-		if !tested.include(symbol.Name) || strings.Contains(symbol.Name, "..inittask") ||
-			int(symbol.Section) >= len(file.Sections) {
-			continue
-		}
-		section, content := file.Sections[symbol.Section], make([]byte, symbol.Size)
-		switch section.Name {
-		case ".data", ".noptrdata":
-			if _, err := section.ReadAt(content, int64(symbol.Value-section.Addr)); err != nil {
-				return err
-			}
-			fallthrough
-		case ".bss", ".noptrbss":
-			g.add(uintptr(symbol.Value), content)
-		}
+	if err := findVariables(file, symbols, tested.include, g.add); err != nil {
+		return err
 	}
 	for _, function := range runtime.SimInitializers() {
 		if tested.include(runtime.FuncForPC(function).Name()) {
@@ -81,7 +67,6 @@ func OwnGlobals(packages []string) error {
 }
 
 func (g *globals) add(address uintptr, content []byte) {
-	const wordSize = 8
 	first, _ := runtime.SimGlobal(address)
 	g.plain = append(g.plain, span{unsafe.Slice((*byte)(first), len(content)), len(g.initial)})
 	g.initial = append(g.initial, content...)
