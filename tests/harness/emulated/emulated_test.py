@@ -125,7 +125,8 @@ class Programs(Store):
         self.assertRegex(replayed, r"(?s)the last words.*ended with signal 11.*ffi_call")
 
     def test_a_stuck_program_shows_where_its_threads_wait(self):
-        self.assertRegex(self.threaded(1, "hang"), r'in n1 +a task waits.* at threaded_store.py:\d+ in <lambda>: "hang"')
+        self.assertRegex(self.threaded(1, "hang"),
+                         r'in n1 +a task waits.* at threaded_store.py:\d+ in <lambda>: "hang"')
         subprocess.run(["cc", "-g", "-O1", "-o", self.folder / "crossed", HERE / "crossed_locks.c"], check=True)
         output = self.squall(1, f"sim --seed 1 {SHORT} --faults none --no-shrink --bin ./crossed")
         for words in "n1 has a cycle of locks", "(&first);  // BACKWARDS", "(&second);  // FORWARDS":
@@ -381,8 +382,8 @@ class OwnNode(Case):
 
 class RealTwin(Case):
     def test_a_stuck_python_process_shows_its_stack(self):
-        output = self.squall(1, f"run --seed 1 {SHORT} --rate 30 --faults none --recovery-bound 1 --bin", sys.executable,
-                             "--", "-S", STORE, "hang")
+        output = self.squall(1, f"run --seed 1 {SHORT} --rate 30 --faults none --recovery-bound 1 --bin",
+                             sys.executable, "--", "-S", STORE, "hang")
         self.assertRegex(output, r'in n1 +a task waits at threaded_store.py:\d+ in <lambda>: "hang"')
         self.assertIn("most recent call first", self.read("nodes/1/stacks.txt"))
         self.assertNotIn("Aborted", output + self.read("nodes/1/log"))

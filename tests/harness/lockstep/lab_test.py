@@ -18,8 +18,10 @@ DELIVERY = "\t\trf.mu.Unlock() // The service may call Snapshot before it receiv
 BUGS = {
     VOTE: '\t\tif bug != "vote" { rf.persist() }\n',
     ENTRIES: '\t\t\tif bug != "entries" { rf.persist() }\n',
-    DELIVERY: '\t\tif bug == "deadlock" {\n\t\t\tapplyCh <- message // HOLDS\n\t\t\trf.mu.Unlock()\n\t\t\tcontinue\n\t\t}\n'
-              '\t\trf.mu.Unlock()\n\t\tif bug == "skip" && applied == 5 { continue }\n\t\tapplyCh <- message // DELIVERS\n',
+    DELIVERY: '\t\tif bug == "deadlock" {\n\t\t\tapplyCh <- message // HOLDS\n'
+              '\t\t\trf.mu.Unlock()\n\t\t\tcontinue\n\t\t}\n'
+              '\t\trf.mu.Unlock()\n\t\tif bug == "skip" && applied == 5 { continue }\n'
+              '\t\tapplyCh <- message // DELIVERS\n',
     "\trf.committed, rf.commit =": '\tlives++\n\tunnamed.counts[1]++\n\tunnamed.sum++\n'
                                    '\tif lives+unnamed.counts[1]+unnamed.sum != 5 { panic("shared variable") }\n'
                                    '\tif bug == "term" { rf.Term = 0 }\n\trf.committed, rf.commit =',
@@ -102,9 +104,11 @@ class Layouts(Case):
         for file in self.folder.glob("src/*/*.go"):
             # Without a module, only a build constraint allows today's language.
             text = file.read_text().replace('"lab/labrpc"', '"../labrpc"')
+            text = text.replace("SnapshotValid", "HasSnapshot")  # That edition had no interface for snapshots.
             file.write_text("//go:build go1.22\n\n" + re.sub(r"\bSave\(", "SaveStateAndSnapshot(", text))
         build(self.folder, self.folder / "host")
         self.squall(0, "sim --seed 1 --nodes 3 --faults kill --rate 20 --time-limit 8 --bin ./host")
+        self.assertNotIn("InstallSnapshot", self.read("nodes/1/input.jsonl") + self.read("nodes/1/output.jsonl"))
 
     def test_a_directory_without_a_solution_is_refused(self):
         self.assertIn("has the lab's `func Make", self.squall(3, "sim --seed 1 --system mit-lab --source ."))

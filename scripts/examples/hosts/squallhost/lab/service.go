@@ -47,6 +47,7 @@ type service struct {
 	node     *sim.Node
 	trace    *squallhost.Tracer
 	raft     server
+	compacts bool
 	attached chan struct{}
 	store    squallhost.Store
 	applied  squallhost.Position
@@ -57,6 +58,8 @@ type service struct {
 func newService(solution Solution, node *sim.Node, applyCh reflect.Value, snapshot []byte) *service {
 	s := &service{Solution: solution, node: node, trace: squallhost.NewTracer(node.Env), attached: make(chan struct{}),
 		waiting: map[string]squallhost.Request{}, senders: map[[2]int][]byte{}}
+	// In 2020, each solution invented its own way to deliver snapshots.
+	_, s.compacts = applyCh.Type().Elem().FieldByName("SnapshotValid")
 	node.WatchSends(applyCh.Interface(), func(value unsafe.Pointer, stack []byte) {
 		d := deliveryOf(reflect.NewAt(applyCh.Type().Elem(), value).Elem())
 		s.senders[[2]int{d.CommandIndex, d.SnapshotIndex}] = stack
@@ -149,9 +152,9 @@ func (s *service) execute(d delivery) {
 			s.node.Respond(request, response)
 		}
 	}
-	if every := squallhost.JSON(s.node.Start.Settings).Get("snapshot_every").Uint(); every > 0 && s.applied.Index%every == 0 {
+	if every := squallhost.JSON(s.node.Start.Settings).Get("snapshot_every").Uint(); s.compacts && every > 0 && s.applied.Index%every == 0 {
 		<-s.attached
-		if raft, compacts := s.raft.(interface{ Snapshot(int, []byte) }); compacts {
+		if raft, offered := s.raft.(interface{ Snapshot(int, []byte) }); offered {
 			s.trace.Snapshot(false, s.applied, s.store.Hash)
 			raft.Snapshot(d.CommandIndex, s.snapshot())
 		}
