@@ -80,6 +80,7 @@ void Audit::verify_again() {
 
 void Audit::hurry() {
     hurried_ = replicas_.interrupted = true;
+    replica_reads_.abandon();
     if (stage_ > Stage::rereading && stage_ != Stage::done) {
         sweep_.abandon();
         resume_.reset();

@@ -178,7 +178,10 @@ std::vector<NodeId> Convergence::unconverged(Time now) {
         }
     }
     facts_.rival_leaders = nemesis::others(watch_.rival_leaders(), facts_.away);
-    facts_.rival_leaders.resize(facts_.rival_leaders.size() > 1 ? facts_.rival_leaders.size() : 0);
+    if (facts_.rival_leaders.size() < 2 ||
+        std::ranges::count(plan_.variants, "several_leaders_per_term") > 0) {
+        facts_.rival_leaders.clear();
+    }
     return facts_.members_missing ? remaining : nodes.empty() ? facts_.rival_leaders : nodes;
 }
 

@@ -36,13 +36,15 @@ void ReplicaReads::start(const std::vector<NodeId>& nodes,
     SQUALL_ASSERT(operations_.open() == 0);
     requests_ = std::move(requests);
     for (const NodeId node : nodes) {
-        nodes_.try_emplace(node, Reader{operations_.new_session()}).first->second.values.clear();
+        Reader& reader = nodes_.try_emplace(node, Reader{operations_.new_session()}).first->second;
+        reader.values.clear();
+        reader.failures = 0;
         read_next(node);
     }
 }
 
 void ReplicaReads::read_next(NodeId node) {
-    if (const Reader& reader = nodes_.at(node); !responded(node)) {
+    if (const Reader& reader = nodes_.at(node); !responded(node) && !abandoned_) {
         operations_.invoke(
             {true, node}, reader.session, node, requests_[reader.values.size()], true);
     }
@@ -54,6 +56,8 @@ void ReplicaReads::complete(OpId op, const Answer& answer) {
         operations_.advance(reader.session, *ended);
         if (ended->event.type == history::EventType::ok) {
             reader.values.push_back(ended->event.value);
+            read_next(ended->owner.index);
+        } else if (++reader.failures <= requests_.size() / requests_per_retry) {
             read_next(ended->owner.index);
         }
     }

@@ -29,8 +29,12 @@ class ReplicaReads {
         }
     }
 
-    /// Sends the requests to each node, one after another until one fails.
+    /// Sends the requests to each node, one after another until one fails. A long round has a few
+    /// retries, because it would otherwise hardly ever end.
     void start(const std::vector<NodeId>& nodes, std::vector<workloads::Request> requests);
+
+    /// Sends no further request.
+    void abandon() { abandoned_ = true; }
 
     /// Ignores the responses to other operations.
     void complete(OpId op, const Answer& answer);
@@ -52,13 +56,17 @@ class ReplicaReads {
     struct Reader {
         Session session;
         std::vector<history::Value> values{};
+        std::size_t failures = 0;
     };
+
+    static constexpr std::size_t requests_per_retry = 20;
 
     void read_next(NodeId node);
 
     Operations operations_;
     std::vector<workloads::Request> requests_;
     std::map<NodeId, Reader> nodes_;
+    bool abandoned_ = false;
 };
 
 }  // namespace squall::harness

@@ -41,7 +41,7 @@ class ProbeWriter {
 
     /// With pre-votes, a candidate must hear the voter. Each request for a real vote is then held,
     /// so that a rival can begin the same term, and each vote is lost.
-    void question_by_rivals_with_pre_votes() {
+    void question_by_rivals_with_pre_votes(bool may_delay) {
         constexpr std::uint32_t votes = 8;
         const NodeId voter = isolate_rivals(false);
         for (std::uint32_t skip = 0; skip < votes; ++skip) {
@@ -56,7 +56,7 @@ class ProbeWriter {
              nemesis::one_way(nemesis::others(every_node(plan_), {voter}), {voter})) {
             slow.rules[link].delay = plan_.timing.election_min / 3;
         }
-        if (survives(plan_, "packet")) {
+        if (may_delay) {
             add({.name = "packet",
                  .shape = "delay",
                  .duration = plan_.time_limit,
@@ -151,7 +151,7 @@ std::optional<Plan> promise_probe(std::uint64_t number, Plan base, const Scope& 
     } else if (turn % 2 == 1) {
         writer.question_acknowledgements();
     } else {
-        writer.question_by_rivals_with_pre_votes();
+        writer.question_by_rivals_with_pre_votes(possible.has(Feature::packet));
     }
     tidy_faults(base);
     return base;

@@ -333,9 +333,9 @@ Proposal Search::propose(std::uint64_t number) const {
         // A few draws may be needed for a plan that is large enough, and keeps its members.
         constexpr std::uint64_t draws_max = 8;
         for (std::uint64_t draw = 0; draw < draws_max; ++draw) {
-            Plan base = options_.swarm(seed + draw);
-            base = options_.scope.real_time ? std::move(base)
-                                            : short_plan(std::move(base), options_.scope);
+            Plan base = options_.scope.real_time
+                            ? options_.swarm(seed + draw)
+                            : short_plan(options_.swarm(seed + draw), options_.scope);
             if (auto probe = promise_probe(number, std::move(base), options_.scope)) {
                 return {Method::short_plan, std::move(*probe)};
             }

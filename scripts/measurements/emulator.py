@@ -49,5 +49,5 @@ def emulator_speed(*systems: str, plans: int = 7, seed: int = 1) -> None:
             cpu, wall = simulated.cpu / REPEATS, simulated.seconds / REPEATS
             print(f"{system}: {cpu:.2f} of {real.cpu:.2f} CPU-s, {wall:.2f} of {real.seconds:.1f} s")
             shares.append((cpu / real.cpu, wall / real.seconds))
-        cpu, wall = map(statistics.median, zip(*shares, strict=True))
+        cpu, wall = (statistics.median(share[part] for share in shares) for part in (0, 1))
         print(f"{system}: {len(shares)} plans; medians: {cpu:.2f} of the CPU time, {wall:.3f} of the wall time")

@@ -158,8 +158,15 @@ class WiredCluster final : public ProcessCluster, private FaultSurface {
         if (wiring_->checks_stopped_nodes()) {
             return stacks;
         }
+        // All end together, so that none exits because it has lost a peer.
+        std::map<NodeId, std::uintmax_t> asked;
         for (const auto& [node, running] : nodes_) {
-            if (std::string dump = process::end_with_stacks(*running); !dump.empty()) {
+            if (const auto size = ask_for_stacks(*running)) {
+                asked[node] = *size;
+            }
+        }
+        for (const auto& [node, size] : asked) {
+            if (std::string dump = collect_stacks(*nodes_.at(node), size); !dump.empty()) {
                 stacks[node] = std::move(dump);
             }
         }

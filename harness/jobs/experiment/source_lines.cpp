@@ -92,8 +92,13 @@ fs::path find_source(const Plan& plan, const std::string& file) {
     if (file.starts_with('/')) {
         return fs::is_regular_file(file, ignored) ? file : "";
     }
+    std::vector<fs::path> roots{plan.library.directory};
+    // A file of a versioned dependency may have the name of one of the user's.
+    if (file.find('@') == std::string::npos) {
+        roots.insert(roots.end(), {folder, "."});
+    }
     for (std::size_t begin = 0; begin != std::string::npos; begin = file.find('/', begin + 1)) {
-        for (const fs::path& root : {fs::path(plan.library.directory), folder, fs::path(".")}) {
+        for (const fs::path& root : roots) {
             fs::path path = root / file.substr(begin == 0 ? 0 : begin + 1);
             if (!root.empty() && fs::is_regular_file(path, ignored)) {
                 return path;

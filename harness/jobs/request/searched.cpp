@@ -101,6 +101,23 @@ search::Method draw_family(const Request& request, const Plan& plan) {
                                                                    : short_plan;
 }
 
+void draw_workload(Plan& plan, const systems::System& system, bool newest) {
+    if (plan.has(Ability::tuning)) {
+        const Plan drawn = swarm_plan(plan.seed, {.real_time = true, .newest = newest});
+        plan.workload = drawn.workload;
+        plan.operations_per_key = drawn.operations_per_key;
+        plan.operation_timeout = drawn.operation_timeout;
+        plan.limits = drawn.limits;
+    }
+    if (const std::vector<std::string> further = system.further_workloads(plan);
+        !further.empty() && Draws(plan.seed, "search/workload").percent(50)) {
+        plan.workload = Draws(plan.seed, "search/further").one_of(further);
+        plan.operations_per_key =
+            std::min(plan.operations_per_key,
+                     workloads::find_workload(plan.workload)->operations_per_key_max());
+    }
+}
+
 }  // namespace
 
 void Planner::choose_searched_faults() {
@@ -172,20 +189,7 @@ Plan Planner::searched(std::uint64_t seed, bool newest, const search::FeatureSet
         draw_faults(plan);
         return plan;
     }
-    if (plan.has(Ability::tuning)) {
-        const Plan drawn = swarm_plan(seed, {.real_time = true, .newest = newest});
-        plan.workload = drawn.workload;
-        plan.operations_per_key = drawn.operations_per_key;
-        plan.operation_timeout = drawn.operation_timeout;
-        plan.limits = drawn.limits;
-    }
-    if (const std::vector<std::string> further = profile.system.further_workloads(plan);
-        !further.empty() && Draws(seed, "search/workload").percent(50)) {
-        plan.workload = Draws(seed, "search/further").one_of(further);
-        plan.operations_per_key =
-            std::min(plan.operations_per_key,
-                     workloads::find_workload(plan.workload)->operations_per_key_max());
-    }
+    draw_workload(plan, profile.system, newest);
     const search::Scope scope{.newest = newest,
                               .real_time = true,
                               .emulated = request_.tier == Tier::simulation,

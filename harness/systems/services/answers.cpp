@@ -98,10 +98,7 @@ NodeReply classify_response(const Description& service,
     }
     const bool good = is_good(answer);
     const Read* read = read_for(service, request);
-    if (read != nullptr &&
-        (std::ranges::count(read->none_status, answer.status) > 0 ||
-         (!good && !read->none.empty() &&
-          answer.body.substr(0, answer.body.find_last_not_of("\r\n") + 1) == read->none))) {
+    if (read != nullptr && std::ranges::count(read->none_status, answer.status) > 0) {
         return {.value = history::Value()};
     }
     if (std::optional<NodeReply> nothing = found_no_key(service, request, answer)) {
@@ -113,6 +110,11 @@ NodeReply classify_response(const Description& service,
         service.definite.empty() ? Success::none : success_of(service, request, answer, body);
     if (auto failure = definite_failure(service, answer.status, body, success)) {
         return marking_redirect(std::move(*failure), answer);
+    }
+    // A service that is unavailable may send an empty value, too.
+    if (read != nullptr && answer.status >= 400 && answer.status <= 500 && !read->none.empty() &&
+        answer.body.substr(0, answer.body.find_last_not_of("\r\n") + 1) == read->none) {
+        return {.value = history::Value()};
     }
     if (good && read != nullptr) {
         return value_in(service, *read, answer.body);

@@ -68,6 +68,19 @@ void remark_on_min_ok(const RunRecord& record, Results& results) {
     }
 }
 
+/// Returns the time of the write that the check misses, or else `since`.
+Time missing_since(const RunRecord& record, const checker::Check& check, Time since) {
+    for (const std::uint64_t index : check.evidence) {
+        const history::Event& event = record.events[index];
+        if (check.name == "linearizable" && is_successful_write(event)) {
+            since = since == Time::max() ? event.time : std::max(since, event.time);
+        } else if (check.name == "durability") {
+            since = std::min(since, event.time);
+        }
+    }
+    return since;
+}
+
 /// The terminal has no table of faults, so an invalid run names the losses that are most likely to
 /// matter: the first ones after a write that is missing, and after a crash that node's latest.
 void remark_on_losses(const RunRecord& record, Results& results) {
@@ -84,14 +97,7 @@ void remark_on_losses(const RunRecord& record, Results& results) {
         if (check.verdict == checker::Verdict::invalid && !check.evidence.empty() &&
             std::ranges::max(check.evidence) < record.events.size()) {
             until = std::min(until, record.events[std::ranges::max(check.evidence)].time);
-            for (const std::uint64_t index : check.evidence) {
-                const history::Event& event = record.events[index];
-                if (check.name == "linearizable" && is_successful_write(event)) {
-                    since = since == Time::max() ? event.time : std::max(since, event.time);
-                } else if (check.name == "durability") {
-                    since = std::min(since, event.time);
-                }
-            }
+            since = missing_since(record, check, since);
         }
     }
     for (const history::Event& event : record.events) {

@@ -108,6 +108,7 @@ Blockage blockage_of(std::span<const Task> tasks, history::Duration long_wait) {
         return follow_holders(tasks, *oldest);
     }
     std::vector<std::pair<const Task*, std::size_t>> places;
+    places.reserve(by_place.size());
     for (const auto& [place, group] : by_place) {
         places.emplace_back(
             *std::ranges::max_element(group, {}, [&](const Task* task) { return waited(*task); }),
@@ -123,9 +124,13 @@ Blockage blockage_of(std::span<const Task> tasks, history::Duration long_wait) {
     });
     Blockage blockage;
     for (const auto& [task, count] : std::span(places).first(std::min(places.size(), places_max))) {
+        // The dump of a real process also has its running threads.
+        const bool waits = task->waited || task->awaits_lock ||
+                           (!task->state.empty() && !task->state.starts_with("run"));
         blockage.lines.push_back(
             fmt::format("{}{} at {}",
-                        count == 1 ? "a task waits" : fmt::format("{} tasks wait", count),
+                        count == 1 ? fmt::format("a task {}", waits ? "waits" : "is")
+                                   : fmt::format("{} tasks {}", count, waits ? "wait" : "are"),
                         wait_words(*task),
                         innermost_line(task->stack)));
     }

@@ -7,6 +7,7 @@
 #include <fmt/format.h>
 
 #include "checker/trace/invariant.hpp"
+#include "harness/run/node_names.hpp"
 #include "harness/run/run.hpp"
 #include "history/assert.hpp"
 #include "history/fault_rows.hpp"
@@ -130,6 +131,8 @@ class StageFinder {
                 of_clients_.push_back(&message);
             } else if (is_active(message.from)) {
                 during_.push_back(&message);
+            } else if (is_from_leader(message) || message.name == "vote_request") {
+                disturbed_ = true;
             }
         }
     }
@@ -148,6 +151,9 @@ class StageFinder {
         for (const NodeMessage* message : led) {
             terms.insert(message->term);
             latest = latest == nullptr || message->term >= latest->term ? message : latest;
+        }
+        if (disturbed_) {
+            return std::nullopt;
         }
         if (terms.size() >= several) {
             return changing_leaders(terms);
@@ -207,10 +213,11 @@ class StageFinder {
             if (received.size() >= several && only(during_, [node](const NodeMessage& message) {
                                                   return message.from == node;
                                               }).empty()) {
-                return with_round({fmt::format("n{} receives messages, but sends none", node),
-                                   fmt::format("{} messages reached n{}", received.size(), node),
-                                   {node}},
-                                  received);
+                return with_round(
+                    {fmt::format("n{} receives messages, but sends its peers none", node),
+                     fmt::format("{} messages reached n{}", received.size(), node),
+                     {node}},
+                    received);
             }
         }
         return std::nullopt;
@@ -449,7 +456,10 @@ class StageFinder {
         if (trouble && !is_majority(held.size() + 1)) {
             return trouble;
         }
-        const Extent earlier = extent_of(before_, leader, term, {});
+        Extent earlier = extent_of(before_, leader, term, {});
+        for (auto each = during_.begin(); each != during_.end() && !earlier.commit; ++each) {
+            earlier = extent_of({*each}, leader, term, earlier);  // The term began in the period.
+        }
         const Extent extent = extent_of(during_, leader, term, earlier);
         const Messages appends =
             only(named(during_, "append_request"),
@@ -531,6 +541,7 @@ class StageFinder {
     Messages before_;
     Messages during_;  ///< Between nodes.
     Messages of_clients_;
+    bool disturbed_ = false;  ///< A node led or campaigned, and was also paused or down.
 };
 
 }  // namespace

@@ -384,7 +384,7 @@ class RealTwin(Case):
     def test_a_stuck_python_process_shows_its_stack(self):
         output = self.squall(1, f"run --seed 1 {SHORT} --rate 30 --faults none --recovery-bound 1 --bin",
                              sys.executable, "--", "-S", STORE, "hang")
-        self.assertRegex(output, r'in n1 +a task waits at threaded_store.py:\d+ in <lambda>: "hang"')
+        self.assertRegex(output, r'in n1 +a task is at threaded_store.py:\d+ in <lambda>: "hang"')
         self.assertIn("most recent call first", self.read("nodes/1/stacks.txt"))
         self.assertNotIn("Aborted", output + self.read("nodes/1/log"))
 

@@ -106,6 +106,8 @@ class Layouts(Case):
             text = file.read_text().replace('"lab/labrpc"', '"../labrpc"')
             text = text.replace("SnapshotValid", "HasSnapshot")  # That edition had no interface for snapshots.
             file.write_text("//go:build go1.22\n\n" + re.sub(r"\bSave\(", "SaveStateAndSnapshot(", text))
+        (self.folder / "src/time").mkdir()
+        (self.folder / "src/time/unrelated.go").write_text("package time\n")
         build(self.folder, self.folder / "host")
         self.squall(0, "sim --seed 1 --nodes 3 --faults kill --rate 20 --time-limit 8 --bin ./host")
         self.assertNotIn("InstallSnapshot", self.read("nodes/1/input.jsonl") + self.read("nodes/1/output.jsonl"))

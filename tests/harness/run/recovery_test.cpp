@@ -52,6 +52,10 @@ TEST(RivalLeaders, FailConvergence) {
     EXPECT_TRUE(
         run_fails(audited_run({.offers = with_local_reads, .pretender = 3}, observed_plan()),
                   "all claimed to lead"));
+
+    Plan sharded = observed_plan();
+    sharded.variants = {"several_leaders_per_term"};
+    EXPECT_TRUE(run_passes(audited_run({.offers = with_local_reads, .pretender = 3}, sharded)));
 }
 
 TEST(ReplicaThatIgnoresOverwrites, DiffersOnTheKeysOfTheWorkload) {

@@ -42,12 +42,13 @@ TEST(ServiceAnswers, AnAbsentKeyIsQuotedOnlyIfItsResponseStatesAnError) {
     EXPECT_EQ(reply_in(etcd(), read, {200, R"({"header":{}})"}).text, "");
 }
 
-TEST(ServiceAnswers, TheTextForAnAbsentKeyCountsWithAnyStatus) {
+TEST(ServiceAnswers, TheTextForAnAbsentKeyCountsWithAnErrorStatus) {
     Description service = etcd();
     service.read.none = "no such key";
 
     EXPECT_EQ(reply_in(service, read, {500, "no such key\n"}).status, Status::ok);
     EXPECT_NE(reply_in(service, read, {500, "no such key yet"}).status, Status::ok);
+    EXPECT_NE(reply_in(service, read, {503, "no such key"}).status, Status::ok);
     EXPECT_NE(reply_in(etcd(), read, {500, ""}).status, Status::ok);
 }
 

@@ -10,8 +10,7 @@
 
 namespace squall::harness::process {
 
-std::string end_with_stacks(NodeProcess& process) {
-    constexpr std::size_t dump_bytes_max = std::size_t{4} << 20U;
+std::optional<std::uintmax_t> ask_for_stacks(NodeProcess& process) {
     const std::optional<pid_t> id = process.id();
     std::error_code error;
     // The link cannot be read once the process has ended.
@@ -20,16 +19,23 @@ std::string end_with_stacks(NodeProcess& process) {
     const std::string& log = process.command().log_file;
     const std::uintmax_t size = error ? 0 : std::filesystem::file_size(log, error);
     if (error || !id) {
-        return "";
+        return std::nullopt;
     }
     const std::string_view kind = obstacle_in(program, os::part_of);
     const bool python = program.filename().string().starts_with("python");
     if (!python && kind != "a Go program" && kind != "Java") {
-        return "";
+        return std::nullopt;
     }
     const rlimit no_core{};
     ::prlimit(*id, RLIMIT_CORE, &no_core, nullptr);
     process.ask_to_end(python ? SIGABRT : SIGQUIT);
+    return size;
+}
+
+std::string collect_stacks(NodeProcess& process, std::uintmax_t size) {
+    constexpr std::size_t dump_bytes_max = std::size_t{4} << 20U;
+    const std::string& log = process.command().log_file;
+    std::error_code error;
     // Java keeps running, and is killed after this time.
     static_cast<void>(process.finish(std::chrono::seconds(1)));
     std::string dump = os::part_of(log, size, dump_bytes_max);
