@@ -105,9 +105,15 @@ void add_clues(const checker::Check& stated,
                                    results.plan.nodes,
                                    results.plan.nodes / 2 + 1)}});
     }
-    if (stated.rule == "one-vote" && !stated.messages.empty() &&
-        stated.reason.find(fmt::format("for {} ", material.names.name(stated.node))) !=
-            std::string::npos) {
+    const auto is_quoted_request = [&stated](const NodeMessage& message) {
+        return (message.name == "vote_request" || message.name == "append_request") &&
+               message.from == stated.node &&
+               std::ranges::any_of(stated.messages, [&message](const auto& quoted) {
+                   return quoted.from == message.from && quoted.to == message.to &&
+                          quoted.sent == message.sent;
+               });
+    };
+    if (stated.rule == "one-vote" && std::ranges::any_of(material.messages, is_quoted_request)) {
         results.clues.push_back(
             {.label = "own vote",
              .lines = {"a node that campaigns or leads in a term counts as voting for itself"}});
