@@ -19,7 +19,7 @@ def plans_of_search(squall: Squall, system: str, count: int, seed: int) -> list[
     def watch() -> None:
         while not done.wait(0.5):
             with contextlib.suppress(OSError):
-                plans.update({path: path.read_bytes() for path in sorted(out.glob("*/plan.json"))})
+                plans.update({path: path.read_bytes() for path in sorted(out.glob("other/*/plan.json"))})
 
     watcher = threading.Thread(target=watch)
     watcher.start()
@@ -44,8 +44,11 @@ def emulator_speed(*systems: str, plans: int = 7, seed: int = 1) -> None:
             path = scratch() / "plan.json"
             path.write_bytes(text)
             real = squall("run", plan=path).expect(0, 1, 2)
-            words = "sim --jobs 1 --keep-going --no-shrink" + (" --emulate" if system == "raft-node" else "")
+            words = "sim --jobs 1 --no-shrink" + (" --emulate" if system == "raft-node" else "")
             simulated = squall(words, plan=path, repeat=REPEATS).expect(0, 1, 2)
+            if simulated.code != 0:
+                print(f"{system}: a plan is left out, because its repeats ended early")
+                continue
             cpu, wall = simulated.cpu / REPEATS, simulated.seconds / REPEATS
             print(f"{system}: {cpu:.2f} of {real.cpu:.2f} CPU-s, {wall:.2f} of {real.seconds:.1f} s")
             shares.append((cpu / real.cpu, wall / real.seconds))
