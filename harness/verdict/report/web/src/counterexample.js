@@ -110,7 +110,8 @@ export function drawCounterexample(operations, check, chosen) {
  *  one that began last. @param {Operations} operations @param {import("./model.js").Check} check
  *  @param {number[]} found in the order of their beginning */
 function unexplained(operations, check, found) {
-  if (!check.linearization && found.length !== 2) return -1;
+  const isOutage = check.name === "progress" || check.name === "availability";
+  if (isOutage || (!check.linearization && found.length !== 2)) return -1;
   const stops = (check.linearization?.[2] ?? [])
     .map(([event]) => operations.ofEvent(event))
     .filter((i) => i >= 0 && operations.outcome(i) === 0)
