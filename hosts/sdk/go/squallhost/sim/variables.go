@@ -66,7 +66,8 @@ func findVariables(file *elf.File, symbols []elf.Symbol, includes func(string) b
 // read returns nil unless the memory is writable.
 func (f *variableFinder) read(address, size uint64) []byte {
 	for _, section := range f.file.Sections {
-		if address < section.Addr || address+size > section.Addr+section.Size {
+		// Any word of a variable is tried as an address, so sums could overflow.
+		if address < section.Addr || size > section.Size || address-section.Addr > section.Size-size {
 			continue
 		}
 		content := make([]byte, size)
