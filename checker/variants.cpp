@@ -13,7 +13,8 @@ constexpr std::array variant_flags{&Variants::removed_leader_commits,
                                    &Variants::pre_vote_exceptions,
                                    &Variants::several_leaders_per_term,
                                    &Variants::reads_through_log,
-                                   &Variants::no_log};
+                                   &Variants::no_log,
+                                   &Variants::entries_by_index};
 static_assert(variant_flags.size() == variant_names.size());
 
 }  // namespace

@@ -12,11 +12,12 @@
 
 namespace squall::checker {
 
-inline constexpr std::array<std::string_view, 5> variant_names{"removed_leader_commits",
+inline constexpr std::array<std::string_view, 6> variant_names{"removed_leader_commits",
                                                                "pre_vote_exceptions",
                                                                "several_leaders_per_term",
                                                                "reads_through_log",
-                                                               "no_log"};
+                                                               "no_log",
+                                                               "entries_by_index"};
 
 struct Variants {
     /// A removed or demoted leader keeps committing, without counting itself.
@@ -29,6 +30,9 @@ struct Variants {
     bool reads_through_log = false;
     /// Nodes only elect leaders, so a heartbeat is the proof of a leadership.
     bool no_log = false;
+    /// Followers store an entry at the index that it carries, so an append may begin with entries
+    /// from before its position.
+    bool entries_by_index = false;
 
     /// Skips any name that is not among `variant_names`, because stored runs are not validated.
     void add(std::span<const std::string> names);

@@ -50,6 +50,12 @@ enum class Kind : std::uint8_t {
     unknown,
 };
 
+/// The first entry of an append carries an index that does not follow the request's position.
+struct Misplacement {
+    Index own = 0;
+    Index previous = 0;
+};
+
 struct Message {
     Kind kind = Kind::unknown;
     NodeId from = 0;
@@ -75,6 +81,7 @@ struct Message {
     std::optional<LogId> impossible{};
     std::int64_t origin = 0;                   ///< As Setup::origin, for diagrams.
     std::shared_ptr<const Message> request{};  ///< Of a kept acknowledgement, if it is known.
+    std::optional<Misplacement> misplaced{};   ///< If it is set, `log` is not.
 };
 
 /// Returns whether only a leader sends it.

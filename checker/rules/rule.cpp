@@ -77,7 +77,7 @@ constexpr auto rows = std::to_array<RuleEntry>({
      "leader {} sent two different entries for one index", true},
     {Rule::matching_entries, "matching-entries", "log-matching", "§3.5",
      evidence_set({appends, intact_disks}),
-     "{} sent entries that contradict another log or the order of terms", true},
+     "{} sent entries that contradict their position, another log or the order of terms", true},
     {Rule::complete_leader, "complete-leader", "leader-completeness", "§3.6",
      evidence_set({appends, commits, intact_disks}),
      "a leader lacked an entry that was committed in an earlier term", true},

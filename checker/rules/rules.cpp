@@ -84,6 +84,19 @@ void RuleChecker::Parts::infer_from_sent(Node& node, const Message& message) {
                                                     : "that index means an empty log"),
                        {keep(message)});
     }
+    if (const std::optional<Misplacement>& entry = message.misplaced) {
+        cluster.report(
+            Rule::matching_entries,
+            node,
+            fmt::format("sent the entry with index {} as the successor of entry {}{}",
+                        cluster.own(entry->own),
+                        cluster.own(entry->previous),
+                        entry->own <= entry->previous
+                            ? "; if followers store entries at their own indices, pass --variant "
+                              "entries_by_index"
+                            : ""),
+            {keep(message)});
+    }
     // A follower may send a snapshot on behalf of its leader, and report the result to it.
     if (message.kind == Kind::unknown ||
         (message.kind == Kind::snapshot && !node.led.contains(message.term))) {

@@ -18,23 +18,23 @@ using checker::rules::Setup;
 
 constexpr const char* unrecognized = "recognized peer messages (see --message-mapping)";
 
-bool has_no_log(const Setup& setup, const Mapping& mapping) {
-    return setup.variants.no_log || std::ranges::count(mapping.variants, "no_log") > 0;
+Setup with_variants(Setup setup, const Mapping& mapping) {
+    setup.variants.add(mapping.variants);
+    return setup;
 }
 
 }  // namespace
 
 struct Observer::Parts {
     Parts(const Plan& plan, const Mapping& mapping, Setup declared)
-        : setup(std::move(declared)),
-          recognizer(mapping, has_no_log(setup, mapping)),
+        : setup(with_variants(std::move(declared), mapping)),
+          recognizer(mapping, setup.variants),
           rules(setup.features.read_index || mapping.features.read_index),
           planned_members(setup.members == Members::unknown ? Members::unknown
                                                             : setup_for(plan).members),
           decodes(mapping.decode),
           guesses(mapping.shapes.empty()) {
         add_features(mapping.features, setup.features);
-        setup.variants.add(mapping.variants);
         setup.reads = setup.features.read_index;
         // A single voter needs no messages, and a weaker model allows stale reads.
         expects_read_rounds = !setup.reads && !setup.features.leases && plan.nodes > 1 &&

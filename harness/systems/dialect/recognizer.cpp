@@ -46,10 +46,11 @@ std::int64_t origin_of(std::span<const Shape> shapes) {
 
 }  // namespace
 
-Recognizer::Recognizer(Mapping mapping, bool no_log)
+Recognizer::Recognizer(Mapping mapping, const checker::Variants& variants)
     : mapping_(std::move(mapping)),
       given_(!mapping_.shapes.empty()),
-      no_log_(no_log || (given_ && std::ranges::all_of(mapping_.shapes, is_without_log))) {}
+      no_log_(variants.no_log || (given_ && std::ranges::all_of(mapping_.shapes, is_without_log))),
+      placements_(variants.entries_by_index) {}
 
 bool Recognizer::read(std::string_view json, const std::shared_ptr<Message>& message) {
     auto text = settled_ ? nullptr : std::make_unique<const std::string>(json);
@@ -87,6 +88,9 @@ void Recognizer::decode_and_note(const Shape& shape, const Body& body, Message& 
     if (settled_ && !problem.empty()) {
         note(fmt::format(
             "Some {} was read only in part, because {}.", name_of(shape.kind), problem));
+    }
+    if (settled_) {
+        placements_.review(shape, body, message);
     }
     message.origin = origin_;
     if (message.kind != Kind::unknown) {

@@ -10,6 +10,7 @@
 #include <vector>
 
 #include "harness/systems/dialect/conventions.hpp"
+#include "harness/systems/dialect/placements.hpp"
 #include "harness/systems/dialect/readings.hpp"
 #include "harness/systems/dialect/replies.hpp"
 
@@ -17,8 +18,8 @@ namespace squall::harness::dialect {
 
 class Recognizer {
   public:
-    /// `no_log`: the system declares that it has no log.
-    explicit Recognizer(Mapping mapping, bool no_log = false);
+    /// `variants`: those that the system or its mapping declares.
+    Recognizer(Mapping mapping, const checker::Variants& variants);
 
     /// Decodes the body into the message, whose link is set. Returns false if it is harmless.
     [[nodiscard]] bool read(std::string_view json, const std::shared_ptr<Message>& message);
@@ -66,6 +67,7 @@ class Recognizer {
     std::vector<Shape> unmapped_;  ///< The types that those lack.
     std::vector<MessageType> types_;
     Replies replies_;
+    Placements placements_;
     std::set<std::string> notes_;
     std::int64_t origin_ = 0;
     std::map<history::NodeId, bool> leads_;  ///< By the latest message of each node.

@@ -145,30 +145,6 @@ std::string clamped_index(std::span<const Reading> readings) {
                : "";
 }
 
-/// If entries carry their indices, a follower may place them by those. A leader that then sends one
-/// at two positions does no harm, but would seem to have changed its log.
-std::string self_placed_entries(std::span<const Reading> readings) {
-    std::map<std::string_view, Index> positions;
-    for (const auto& [shape, body, message] : readings) {
-        if (!message.log || message.entries.empty()) {
-            continue;
-        }
-        Children first((*body)[shape->entries]);
-        if (!first.next()) {
-            continue;
-        }
-        const Body entry(first.json());
-        const bool has_index = std::ranges::any_of(entry.fields(), [](const Body::Field& field) {
-            return is_among(word_of(field.path), "index logindex") && integer_of(field.json) > 0;
-        });
-        const Index position = message.log->index;
-        if (has_index && positions.try_emplace(first.json(), position).first->second != position) {
-            return "an entry with an index of its own appears at two positions";
-        }
-    }
-    return {};
-}
-
 /// Requires that appends continue each other, which fails if a position or the entries are misread.
 Validation continuity(std::span<const Reading> readings) {
     constexpr std::size_t ample_links = 5;
@@ -348,9 +324,6 @@ Validation validate(std::span<const Shape> shapes,
         if (std::string doubt = test(readings); !doubt.empty()) {
             return {.doubt = std::move(doubt)};
         }
-    }
-    if (std::string doubt = premises.given ? "" : self_placed_entries(readings); !doubt.empty()) {
-        return {.doubt = std::move(doubt)};
     }
     if (!premises.given && may_state_log_end(readings)) {
         return {.doubt = "the last index of an append_request may include its entries"};

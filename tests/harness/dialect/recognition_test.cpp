@@ -118,11 +118,78 @@ TEST(Dialect, ADummyEntryMayHaveATerm) {
     }
 }
 
-TEST(Dialect, AnEntryThatPlacesItselfMayBeSentAtAnotherPosition) {
-    for (const bool indexed : {false, true}) {
-        Talk talk({.entry = indexed ? "{'term':1,'index':1}" : "{'term':1}"});
+/// Entry `index` of term 1, which carries the index `own`.
+std::string indexed_entry(int index, int own) {
+    return fmt::format("{{'term':1,'index':{},'cmd':'c{}'}}", own, index);
+}
 
-        EXPECT_EQ(talk.open(1).result(), indexed ? "not checked" : "commit-quorum");
+/// n2 accepts the entries from `first` to `last` after the position `previous`.
+void send_indexed(Talk& talk, int previous, std::pair<int, int> range, int commit, int shift = 0) {
+    std::string entries;
+    for (int index = range.first; index <= range.second; ++index) {
+        entries += (entries.empty() ? "" : ",") + indexed_entry(index, index + shift);
+    }
+    talk.say(1,
+             2,
+             fmt::format("'type':'append','term':1,'prev_index':{},'prev_term':{},'commit':{},"
+                         "'entries':[{}]",
+                         previous,
+                         previous == 0 ? 0 : 1,
+                         commit,
+                         entries));
+    talk.say(2, 1, "'type':'append_ok','term':1,'success':true");
+}
+
+void replicate_indexed(Talk& talk, int entries) {
+    talk.elect(1, 1, 0);
+    for (int index = 1; index <= entries; ++index) {
+        send_indexed(talk, index - 1, {index, index}, index - 1);
+    }
+}
+
+TEST(Dialect, AnAppendThatRepeatsTheEntryAtItsPositionNeedsTheVariant) {
+    // The first messages are decoded again later, and the others at once.
+    for (const int end : {6, 500}) {
+        for (const bool declared : {false, true}) {
+            Talk talk({}, declared ? "variants = ['entries_by_index']" : "");
+            replicate_indexed(talk, end);
+            send_indexed(talk, end, {end, end + 1}, end);
+            send_indexed(talk, end + 1, {end + 2, end + 2}, end + 1);
+
+            EXPECT_EQ(talk.result(), declared ? "" : "matching-entries") << end;
+            EXPECT_EQ(talk.reasons.contains(
+                          fmt::format("index {0} as the successor of entry {0}; if", end)),
+                      !declared);
+        }
+    }
+}
+
+TEST(Dialect, TheVariantForOwnIndicesKeepsTheOtherRulesAndAllowsNoGap) {
+    const std::string mapping = "variants = ['entries_by_index']";
+    Talk early({}, mapping);
+    replicate_indexed(early, 20);
+    send_indexed(early, 20, {20, 21}, 20);
+    send_indexed(early, 21, {22, 21}, 30);
+    EXPECT_EQ(early.result(), "commit-quorum");
+
+    Talk gap({}, mapping);
+    replicate_indexed(gap, 20);
+    send_indexed(gap, 17, {19, 20}, 20);
+    EXPECT_EQ(gap.result(), "matching-entries");
+    EXPECT_THAT(gap.reasons, HasSubstr("index 19 as the successor of entry 17"));
+    EXPECT_FALSE(gap.reasons.contains("--variant"));
+}
+
+TEST(Dialect, AnIndexThatCountsFromASnapshotIsNoPosition) {
+    for (const bool bug : {false, true}) {
+        Talk talk;
+        replicate_indexed(talk, 20);
+        for (int index = 21; index < 30; ++index) {
+            send_indexed(talk, index - 1, {index, index}, index - 1, -10);
+        }
+        send_indexed(talk, 29, {30, 29}, bug ? 35 : 29);
+
+        EXPECT_EQ(talk.result(), bug ? "commit-quorum" : "");
     }
 }
 

@@ -239,6 +239,8 @@ func Serve(solution Solution) {
 		Faults:            []string{"partition", "packet", "pause", "clock", "kill"},
 		Stalls:            []string{"apply"},
 		Limits:            &squallhost.Limits{NodesMin: 3},
-		Settings:          map[string][]any{"snapshot_every": {10, 3, 50, 0}, "rpc_timeout_ms": {1000, 300, 3000}},
+		// If a follower stores a repeated entry twice, the traces of applyCh show that.
+		Variants: map[string]any{"entries_by_index": true},
+		Settings: map[string][]any{"snapshot_every": {10, 3, 50, 0}, "rpc_timeout_ms": {1000, 300, 3000}},
 	}, solution.Packages, solution.start)
 }
