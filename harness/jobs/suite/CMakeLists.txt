@@ -25,6 +25,7 @@ squall_library(
           reduced_groups.cpp
           configuration_reader.cpp
           fault_states.cpp
+          first_cells.cpp
           retention.cpp
           runs_page.cpp
           schedule.cpp

@@ -136,16 +136,6 @@ std::vector<double> with_all_kinds_first(const std::vector<std::string>& names,
     return ranks;
 }
 
-std::vector<double> fitted_lengths(std::vector<double> lengths_s, double room_s) {
-    constexpr double length_min_s = 20;  // A shorter run has hardly any fault.
-    const double total = std::accumulate(lengths_s.begin(), lengths_s.end(), 0.0);
-    for (double& length : lengths_s) {
-        SQUALL_ASSERT(length > 0);
-        length = std::min(length, std::max(length_min_s, std::floor(length * room_s / total)));
-    }
-    return lengths_s;
-}
-
 std::optional<Start> next_cell(const ScheduleState& state) {
     if (state.running.size() >= state.jobs || state.pending.empty()) {
         return std::nullopt;

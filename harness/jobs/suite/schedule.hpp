@@ -72,8 +72,4 @@ struct Start {
 /// `begun_second`: of the local day, 0 to 86399.
 [[nodiscard]] double seconds_until(int until_minute, int begun_second);
 
-/// Shortens runs in proportion until they fit into `room_s` together, but none below a useful
-/// length.
-[[nodiscard]] std::vector<double> fitted_lengths(std::vector<double> lengths_s, double room_s);
-
 }  // namespace squall::harness::suite

@@ -27,7 +27,7 @@ add_dependencies(harness_process_tests squall raft-node)
 target_compile_definitions(harness_process_tests PRIVATE SQUALL_PROGRAM="$<TARGET_FILE:squall>")
 
 squall_test_properties(harness_process_tests ^SuiteCommand COST 5)
-squall_test_properties(harness_process_tests ShrinksAFailureOnProcesses COST 50)
+squall_test_properties(harness_process_tests "ShrinksAFailureOnProcesses|ShortensRuns" COST 50)
 squall_test_properties(harness_process_tests LosesNoCell PROCESSORS 3 COST 50)
 
 add_test(NAME suites.evidence COMMAND ${Python3_EXECUTABLE} -B ${CMAKE_CURRENT_SOURCE_DIR}/evidence_test.py

@@ -8,6 +8,7 @@
 #include <gtest/gtest.h>
 #include <rapidcheck/gtest.h>
 
+#include "harness/jobs/suite/first_cells.hpp"
 #include "harness/jobs/suite/priority.hpp"
 #include "harness/support/tier.hpp"
 
@@ -240,12 +241,48 @@ TEST(Priority, TimeGoesWhereItPays) {
     EXPECT_DOUBLE_EQ(deserved_weight(cell, failing, "v2"), 3);
 }
 
-TEST(Schedule, RunsGetShorterOnlyToFitAndStayUseful) {
-    const std::vector<double> lengths{10, 70, 120};
+Cell real_cell(const std::string& name, double length_s) {
+    Cell cell;
+    cell.name = name;
+    cell.tier = Tier::processes;
+    cell.like.time_limit = history::from_seconds(length_s);
+    cell.run_s = length_s + 5;
+    cell.search = name.ends_with("search");
+    return cell;
+}
 
-    EXPECT_EQ(fitted_lengths(lengths, 500), lengths);
-    EXPECT_EQ(fitted_lengths(lengths, 100), (std::vector<double>{10, 35, 60}));
-    EXPECT_EQ(fitted_lengths(lengths, -5), (std::vector<double>{10, 20, 20}));
+TEST(FirstCells, RunsGetShorterOnlyToFitAndStayUseful) {
+    const std::vector<Cell> cells{real_cell("process/a", 10),
+                                  real_cell("process/b", 70),
+                                  real_cell("process/c", 120),
+                                  real_cell("process/search", 30)};
+    FirstCells first(cells, 1);
+    const auto lengths = [&](double room_s) {
+        first.fit(first.real(), room_s);
+        std::vector<double> found;
+        for (const std::uint32_t ordinal : first.real()) {
+            found.push_back(history::to_seconds(first.cell(ordinal).like.time_limit));
+        }
+        return found;
+    };
+
+    EXPECT_DOUBLE_EQ(first.needed_s(first.real()), 15 + 75 + 125 + 3 * 35);
+    EXPECT_EQ(lengths(260), (std::vector<double>{10, 35, 60, 30}));
+    EXPECT_DOUBLE_EQ(first.cell(2).run_s, 65);
+    EXPECT_EQ(lengths(-5), (std::vector<double>{10, 20, 20, 30}));
+    EXPECT_EQ(lengths(500), (std::vector<double>{10, 70, 120, 30}));
+    EXPECT_FALSE(first.is_shortened(2));
+}
+
+TEST(FirstCells, ACellThatHasStartedKeepsItsLength) {
+    const std::vector<Cell> cells{real_cell("process/a", 60), real_cell("process/b", 60)};
+    FirstCells first(cells, 1);
+    first.fit(first.real(), 0);
+
+    first.fit(std::vector<std::uint32_t>{1}, 500);
+
+    EXPECT_TRUE(first.is_shortened(0));
+    EXPECT_FALSE(first.is_shortened(1));
 }
 
 TEST(Schedule, AShortBudgetReachesEveryKindOfCellFirst) {

@@ -298,6 +298,72 @@ time_limit = "1s"
     EXPECT_LT(operations(run + "/shrunk/results.json"), operations(run + "/results.json"));
 }
 
+/// The heavy cell starts first. The other one needs most of the budget, unless it fails early.
+TEST_F(SuiteCommand, ShrinksNoRealFailureInTheTimeOfAKindThatHasNotRun) {
+    write_twin_stores(directory_);
+    write("stale.toml", R"(
+[suite]
+name = "stale"
+budget = "10m"
+jobs = 1
+seed = 5
+process_shrink = "3m"
+failures_per_cell = 1
+[program.stale]
+bin = "./stale.py"
+election_timeout_s = 0.1
+[program.other]
+bin = "./stale.py"
+election_timeout_s = 0.1
+[[matrix]]
+tiers = ["process"]
+systems = ["stale"]
+profiles = ["none"]
+nodes = [1]
+time_limit = "1s"
+weight = 1000
+[[matrix]]
+tiers = ["process"]
+systems = ["other"]
+profiles = ["none"]
+nodes = [1]
+time_limit = "8m"
+)");
+
+    const Outcome outcome = suite("stale", "--min-ok 25 --write-once-rate 0");
+
+    EXPECT_EQ(outcome.code, 1) << outcome.output;
+    EXPECT_TRUE(outcome.output.contains("INVALID  process/other")) << outcome.output;
+    EXPECT_LT(outcome.output.find("INVALID  process/stale"),
+              outcome.output.find("INVALID  process/other"));
+    EXPECT_FALSE(outcome.output.contains("shrinking the failure")) << outcome.output;
+}
+
+TEST_F(SuiteCommand, SaysThatItShortensRunsToFitTheBudget) {
+    write("short.toml", R"(
+[suite]
+name = "short"
+budget = "30s"
+jobs = 1
+seed = 5
+shorten_runs = true
+[[matrix]]
+tiers = ["process"]
+profiles = ["none"]
+nodes = [1]
+rate = 20
+time_limit = "10m"
+)");
+
+    const Outcome planned = suite("short", "--dry-run");
+    const Outcome outcome = suite("short");
+
+    EXPECT_TRUE(planned.output.contains("1 of the first real cells, down to 20 s"))
+        << planned.output;
+    EXPECT_EQ(outcome.code, 0) << outcome.output;
+    EXPECT_TRUE(outcome.output.contains("runs were shortened to fit the budget")) << outcome.output;
+}
+
 TEST_F(SuiteCommand, WhatIsInQuarantineDoesNotCount) {
     write_suite("known",
                 "[[quarantine]]\ncell = \"*/early\"\nreason = \"issue 12\"\nuntil = 2999-12-31\n",

@@ -1,10 +1,12 @@
 #include "harness/jobs/suite/work/dry_run.hpp"
 
+#include <algorithm>
 #include <ctime>
 #include <iterator>
 
 #include <fmt/format.h>
 
+#include "harness/jobs/suite/first_cells.hpp"
 #include "harness/jobs/suite/schedule.hpp"
 #include "harness/jobs/suite/work/progress.hpp"
 #include "harness/support/tier.hpp"
@@ -21,6 +23,28 @@ double budget_s(const suite::Budget& budget) {
     ::localtime_r(&now, &local);
     return suite::seconds_until(*budget.until_minute,
                                 (local.tm_hour * 60 + local.tm_min) * 60 + local.tm_sec);
+}
+
+/// Returns a line about the runs that `shorten_runs` would shorten, or "". Another suite seed
+/// chooses other cells, but about as many.
+std::string shortening_text(const suite::SuiteFile& file,
+                            const suite::Expansion& expansion,
+                            double room_s) {
+    suite::FirstCells first(expansion.cells, file.seed.value_or(0));
+    first.fit(first.real(), room_s);
+    std::vector<double> lengths_s;
+    for (const std::uint32_t ordinal : first.real()) {
+        if (first.is_shortened(ordinal)) {
+            lengths_s.push_back(history::to_seconds(first.cell(ordinal).like.time_limit));
+        }
+    }
+    if (lengths_s.empty()) {
+        return "";
+    }
+    return fmt::format(
+        "shorten_runs shortens the runs of about {} of the first real cells, down to {:.0f} s\n",
+        lengths_s.size(),
+        std::ranges::min(lengths_s));
 }
 
 }  // namespace
@@ -63,6 +87,9 @@ std::string dry_run_text(const suite::SuiteFile& file, const suite::Expansion& e
     if (processes_s > state.left_s * file.process_jobs) {
         add("the budget is too short: one run of every cell with real processes takes {}\n",
             clock_text(processes_s / file.process_jobs));
+    }
+    if (file.shorten_runs) {
+        out += shortening_text(file, expansion, state.left_s * file.process_jobs);
     }
     return out;
 }

@@ -34,7 +34,8 @@ class SuiteShrinker {
     SuiteShrinker(const ShrinkBudgets& budgets, const std::vector<store::FailureRow>& past);
 
     /// Whether what has just ended is to be shrunk. If it failed and is not, its failures say why
-    /// and belong to the group whose reduced run is there. `left_s`: of the suite's budget.
+    /// and belong to the group whose reduced run is there. `left_s`: the part of the suite's
+    /// budget that shrinking may use.
     bool takes(const suite::Cell& cell, store::AttemptEnd& ended, bool suite_ends, double left_s);
 
     /// `directory`: of the attempt that it took.

@@ -46,47 +46,27 @@ SuiteWork::SuiteWork(boost::asio::io_context& io, const Input& input, OnEnd on_e
                     }
                 }),
       shrinker_({input.file.shrink_s, input.file.process_shrink_s},
-                input.store.failures(failures_looked_at)) {
-    std::vector<std::string> names;
-    for (const suite::Cell& cell : cells_) {
-        names.push_back(cell.name);
-        ranks_.push_back(suite::sample_rank(input.suite.seed, cell.name, cell.weight));
-    }
-    ranks_ = suite::with_all_kinds_first(names, std::move(ranks_));
-    if (file_.shorten_runs) {
-        shorten_first_runs();
-    }
+                input.store.failures(failures_looked_at)),
+      first_(input.cells, input.suite.seed) {}
+
+/// Returns the first cells with real processes that have not had their turn.
+std::vector<std::uint32_t> SuiteWork::waiting_first_cells() const {
+    std::vector<std::uint32_t> waiting = first_.real();
+    std::erase_if(waiting, [this](std::uint32_t ordinal) {
+        return !ledger_.pending(ordinal) || children_.left_s(ordinal);
+    });
+    return waiting;
 }
 
-/// If the real cells that first cover each kind do not fit into the budget, their runs get shorter.
-void SuiteWork::shorten_first_runs() {
-    constexpr double usable_share = 0.85;  // Retries and slow services take the rest.
-    double room_s = usable_share * options_.process_jobs * clock_.left_s();
-    std::vector<std::uint32_t> ordinals;
-    std::vector<double> lengths_s;
-    for (std::uint32_t i = 0; i < cells_.size(); ++i) {
-        if (ranks_[i] >= 0 || cells_[i].tier != Tier::processes || !ledger_.pending(i)) {
-            continue;
-        }
-        room_s -= cells_[i].attempt_s();
-        if (!cells_[i].swarm && !cells_[i].sweeps() && cells_[i].like.time_limit > Duration{}) {
-            ordinals.push_back(i);
-            room_s += lengths_s.emplace_back(history::to_seconds(cells_[i].like.time_limit));
+/// Attempts seldom take their estimated time, so this precedes each decision.
+void SuiteWork::fit_first_cells() {
+    double room_s = options_.process_jobs * clock_.left_s();
+    for (const std::uint32_t ordinal : children_.cells()) {
+        if (cells_[ordinal].tier == Tier::processes) {
+            room_s -= std::max(0.0, children_.left_s(ordinal).value_or(0));
         }
     }
-    const std::vector<double> fitted_s = suite::fitted_lengths(lengths_s, room_s);
-    for (std::size_t i = 0; i < ordinals.size(); ++i) {
-        if (fitted_s[i] < lengths_s[i]) {
-            suite::Cell& cell = shortened_.emplace(ordinals[i], cells_[ordinals[i]]).first->second;
-            cell.like.time_limit = history::from_seconds(fitted_s[i]);
-            cell.run_s -= lengths_s[i] - fitted_s[i];
-        }
-    }
-}
-
-const suite::Cell& SuiteWork::cell_to_run(std::uint32_t ordinal) const {
-    const auto found = shortened_.find(ordinal);
-    return found == shortened_.end() ? cells_[ordinal] : found->second;
+    first_.fit(waiting_first_cells(), room_s);
 }
 
 suite::ScheduleState SuiteWork::state() const {
@@ -100,7 +80,7 @@ suite::ScheduleState SuiteWork::state() const {
             state.running.push_back({i, cells_[i].tier, *left_s});
         } else if (ledger_.pending(i)) {
             state.pending.push_back(
-                {i, cells_[i].tier, cells_[i].weight, cell_to_run(i).run_s, ranks_[i]});
+                {i, cells_[i].tier, cells_[i].weight, first_.cell(i).run_s, first_.rank(i)});
         }
     }
     return state;
@@ -111,6 +91,9 @@ void SuiteWork::go_on() {
         return;
     }
     for (;;) {
+        if (file_.shorten_runs) {
+            fit_first_cells();
+        }
         const suite::ScheduleState now = state();
         if (now.pending.empty() && now.running.empty()) {
             return on_end_(nullptr);
@@ -150,7 +133,7 @@ void SuiteWork::start(std::uint32_t ordinal, suite::Again what, double left_s) {
         .until = SuiteClock::Steady::now() + history::from_seconds(left_s),
     };
     const AttemptOrder order{
-        cell_to_run(ordinal), what, task.attempt.directory, options_.whole_runs};
+        first_.cell(ordinal), what, task.attempt.directory, options_.whole_runs};
     prepare_attempt(order);
     children_.start(ordinal,
                     task,
@@ -203,7 +186,15 @@ void SuiteWork::on_exit(std::uint32_t ordinal, const SuiteTaskEnd& end) {
                      {end.wait_status, end.timed_out, end.duration_ms, unix_ms()});
     ended.program = options_.programs.at(ordinal).tested;
     const bool stops = stops_after(cell, ended);
-    const bool shrinks = shrinker_.takes(cell, ended, stops, clock_.left_s());
+    if (ended.verdict == "valid" && first_.is_shortened(ordinal)) {
+        ended.reason += ended.reason.empty() ? "" : "; ";
+        ended.reason += "runs were shortened to fit the budget";
+    }
+    // Shrinking must not displace a kind of cell that has not run yet.
+    std::vector<std::uint32_t> waiting = waiting_first_cells();
+    std::erase(waiting, ordinal);
+    const double spare_s = clock_.left_s() - (first_.needed_s(waiting) / options_.process_jobs);
+    const bool shrinks = shrinker_.takes(cell, ended, stops, spare_s);
     const double left_s =
         std::min(history::to_seconds(task.until - SuiteClock::Steady::now()), clock_.left_s());
     const suite::NextStep next =

@@ -6,11 +6,11 @@
 #include <cstdint>
 #include <exception>
 #include <functional>
-#include <map>
 #include <string>
 #include <utility>
 #include <vector>
 
+#include "harness/jobs/suite/first_cells.hpp"
 #include "harness/jobs/suite/schedule.hpp"
 #include "harness/jobs/suite/work/children.hpp"
 #include "harness/jobs/suite/work/clock.hpp"
@@ -58,8 +58,8 @@ class SuiteWork {
     [[nodiscard]] bool take_news() { return std::exchange(has_news_, false); }
 
   private:
-    void shorten_first_runs();
-    [[nodiscard]] const suite::Cell& cell_to_run(std::uint32_t ordinal) const;
+    [[nodiscard]] std::vector<std::uint32_t> waiting_first_cells() const;
+    void fit_first_cells();
     [[nodiscard]] suite::ScheduleState state() const;
     void step(std::uint32_t ordinal, double left_s);
     void start(std::uint32_t ordinal, suite::Again what, double left_s);
@@ -81,9 +81,8 @@ class SuiteWork {
     SuiteClock clock_;
     SuiteChildren children_;
     SuiteShrinker shrinker_;
+    suite::FirstCells first_;
     SuiteProgressLine line_;
-    std::vector<double> ranks_;                       ///< By cell; see sample_rank.
-    std::map<std::uint32_t, suite::Cell> shortened_;  ///< By ordinal.
     bool has_news_ = true;
     bool stopping_ = false;  ///< As soon as the failure that ends the suite is shrunk.
 };
