@@ -290,6 +290,12 @@ std::string RunTally::gap() const {
         const char* unit = policy.standard == Standard::search ? "runs" : "seeds";
         return fmt::format("{} of {} {} were undecided", unknown - excused, finished(), unit);
     }
+    std::vector<std::string> untried = main_classes;
+    std::erase_if(untried, [this](const std::string& name) { return !lacks_class(*this, name); });
+    if (!untried.empty()) {
+        return fmt::format("coverage: the time ran out before any {} took effect; raise --for",
+                           fmt::join(untried, " or "));
+    }
     switch (policy.standard) {
         case Standard::average:
             return gap_of_seeds(*this, runs * ok_wanted);

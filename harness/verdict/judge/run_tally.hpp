@@ -79,6 +79,9 @@ struct RunTally {
     /// The first of each kind of Results::caveats, by its text without digits and files.
     std::map<std::string, std::string> caveats = {};
     SearchGoals goals = {};
+    /// Classes without which a simulated search is too short. A slow host may finish only a few
+    /// runs.
+    std::vector<std::string> main_classes = {};
 
     void require_coverage_of(const Plan& plan);
     RunRank add(const Results& results);

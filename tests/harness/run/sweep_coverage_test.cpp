@@ -40,6 +40,21 @@ TEST(SweepCoverage, AClassWithoutEffectInEveryRunIsNamed) {
               "coverage: no transfer took effect in any seed");
 }
 
+TEST(SweepCoverage, ValidRunsOfASlowHostDoNotReplaceAMainClass) {
+    RunTally total{.main_classes = {"kill", "pause"}};
+    total.require_coverage_of(Plan{});
+    for (const char* effective : {"kill", "pause"}) {
+        EXPECT_EQ(total.verdict(), RunVerdict::unknown);
+        Results run = swept_run(effective, 500);
+        run.verdict = RunVerdict::valid;
+        run.checks.clear();
+        total.add(run);
+        EXPECT_EQ(total.gap().contains("before any pause took effect"), total.runs == 1);
+    }
+
+    EXPECT_EQ(total.verdict(), RunVerdict::valid);
+}
+
 TEST(SweepCoverage, RunsMustAverageEnoughOperations) {
     EXPECT_EQ(gap_of({swept_run("kill", 10), swept_run("transfer", 190)}), "");
     EXPECT_EQ(gap_of({swept_run("kill", 10), swept_run("transfer", 189)}),

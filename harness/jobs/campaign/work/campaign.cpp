@@ -88,6 +88,14 @@ std::vector<std::string> classes_to_hit(const request::Planner& planner, bool se
     return required;
 }
 
+std::vector<std::string> main_classes_of(const Plan& plan) {
+    std::vector<std::string> classes = plan.fault_classes;
+    std::erase_if(classes, [](const std::string& name) {
+        return name != "partition" && name != "kill" && name != "pause";
+    });
+    return classes;
+}
+
 struct FinishedRun {
     std::uint64_t number = 0;
     Results results;
@@ -115,6 +123,11 @@ class CampaignLoop {
                                       ? classes_to_hit(campaign.planner, true)
                                       : *named;
                 tally_.pools_classes = true;
+            }
+            // The reader of a summary pools several commands, and judges their coverage itself.
+            if (options_.search && options_.time && options_.runs == unlimited_runs &&
+                options_.summary.empty() && !named) {
+                tally_.main_classes = main_classes_of(campaign.planner.common());
             }
         }
         if (options_.time) {
