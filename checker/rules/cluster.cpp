@@ -23,6 +23,42 @@ const char* title_of_check(std::string_view check) {
                                  : "Availability (dissertation §3.4, §4.1, §4.2.2, §6.2, §9.6)";
 }
 
+/// The invariants speak of roles and of a node's vote for itself, which messages only imply.
+void state_as_observed(const Cluster& cluster,
+                       Rule rule,
+                       const Message& first,
+                       const Message& second,
+                       Finding& finding) {
+    if (rule == Rule::one_leader) {
+        finding.reason = fmt::format(
+            "Election Safety (§5.2): n{} and n{} both sent appends or heartbeats as leaders of "
+            "term {}",
+            first.from,
+            second.from,
+            second.term);
+    } else if (rule == Rule::complete_leader) {
+        finding.node = cluster.name((first.term > second.term ? first : second).from);
+        finding.headline =
+            "{} sent appends or heartbeats, but lacked an entry that was committed in an earlier "
+            "term";
+    } else if (rule == Rule::one_vote &&
+               (first.kind == Kind::vote_response) != (second.kind == Kind::vote_response)) {
+        const Message& own = first.kind == Kind::vote_response ? second : first;
+        const Message& grant = first.kind == Kind::vote_response ? first : second;
+        const bool campaigns = own.kind == Kind::vote_request;
+        finding.reason = fmt::format(
+            "One vote per term (§5.2): n{} {} in term {}, which implies a vote for itself, and "
+            "also voted for n{} in that term",
+            finding.node,
+            campaigns ? "requested votes" : "sent appends or heartbeats",
+            own.term,
+            cluster.name(grant.to));
+        finding.headline =
+            campaigns ? "{} requested votes and voted for another node in one term"
+                      : "{} sent appends or heartbeats and voted for another node in one term";
+    }
+}
+
 }  // namespace
 
 Contact& Node::contact(NodeId peer) {
@@ -138,7 +174,11 @@ void Cluster::report(Rule rule,
         sentence = located.check().reason;
         event = step->event;
     }
-    findings.add(rule, culprit.name, std::move(sentence), event, quote(claims));
+    findings.add(rule,
+                 {.node = culprit.name,
+                  .reason = std::move(sentence),
+                  .event = event,
+                  .messages = quote(claims)});
 }
 
 TraceEventId Cluster::as_event(const Claim& claim) {
@@ -164,16 +204,12 @@ void Cluster::adopt(Rule rule, const TraceInvariant& invariant) {
             claims.push_back(events.at(event.sequence - events_dropped));
         }
     }
-    // The invariant speaks of roles, which the messages only imply.
-    std::string reason = rule == Rule::one_leader && claims.size() == 2
-                             ? fmt::format(
-                                   "Election Safety (§5.2): n{} and n{} both sent appends or "
-                                   "heartbeats as leaders of term {}",
-                                   claims[1]->from,
-                                   claims[0]->from,
-                                   claims[0]->term)
-                             : check.reason;
-    findings.add(rule, check.traced.front().node, std::move(reason), {}, quote(claims));
+    Finding finding{.node = check.traced.front().node, .reason = check.reason};
+    if (claims.size() == 2) {
+        state_as_observed(*this, rule, *claims[1], *claims[0], finding);
+    }
+    finding.messages = quote(claims);
+    findings.add(rule, std::move(finding));
 }
 
 }  // namespace squall::checker::rules

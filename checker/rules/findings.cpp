@@ -46,11 +46,8 @@ bool Findings::applies(Rule rule) const {
            !ignored_.contains(rule);
 }
 
-void Findings::add(Rule rule,
-                   NodeId node,
-                   std::string reason,
-                   std::optional<TraceEventId> event,
-                   std::vector<QuotedMessage> messages) {
+void Findings::add(Rule rule, Finding finding) {
+    auto& [node, reason, event, messages, headline] = finding;
     SQUALL_ASSERT(applies(rule));
     constexpr std::size_t details_max = 10;
     const RuleEntry& entry = entry_of(rule);
@@ -71,7 +68,8 @@ void Findings::add(Rule rule,
     check.headline =
         rule == Rule::election_quorum && !has(Evidence::steps)
             ? "{} sent appends or heartbeats in a term for which it lacked a quorum of votes"
-            : entry.headline;
+        : headline.empty() ? entry.headline
+                           : headline;
     check.node = node;
     check.details = {reason, fmt::format("rule {} (dissertation {})", entry.name, entry.section)};
     check.reason = std::move(reason);

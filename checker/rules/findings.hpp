@@ -12,6 +12,14 @@
 
 namespace squall::checker::rules {
 
+struct Finding {
+    NodeId node = 0;
+    std::string reason;
+    std::optional<TraceEventId> event{};  ///< Empty for a finding from messages alone.
+    std::vector<QuotedMessage> messages{};
+    std::string_view headline{};  ///< A literal. Empty: the rule's own.
+};
+
 class Findings {
   public:
     explicit Findings(const Setup& setup);
@@ -28,12 +36,8 @@ class Findings {
 
     [[nodiscard]] bool applies(Rule rule) const;
 
-    /// Requires `applies(rule)`. `event` is empty for a finding from messages alone.
-    void add(Rule rule,
-             NodeId node,
-             std::string reason,
-             std::optional<TraceEventId> event,
-             std::vector<QuotedMessage> messages);
+    /// Requires `applies(rule)`.
+    void add(Rule rule, Finding finding);
 
     /// Records an element of Check::deviations. `behaviour` is a literal.
     void deviate(Rule rule, std::string_view behaviour) { deviations_[rule] = behaviour; }

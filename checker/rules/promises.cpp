@@ -110,12 +110,13 @@ void check_recovery(Cluster& cluster,
         if (cluster.findings.applies(rule)) {
             cluster.findings.add(
                 rule,
-                node.name,
-                fmt::format(
-                    "n{} {} (start of incarnation {})", node.name, predicate, start.incarnation),
-                start,
-                cluster.quote(
-                    {rule == Rule::persistent_vote ? node.promised_by : node.acknowledged.claim}));
+                {.node = node.name,
+                 .reason = fmt::format(
+                     "n{} {} (start of incarnation {})", node.name, predicate, start.incarnation),
+                 .event = start,
+                 .messages =
+                     cluster.quote({rule == Rule::persistent_vote ? node.promised_by
+                                                                  : node.acknowledged.claim})});
         }
     };
     const Vote& vote = node.promised;

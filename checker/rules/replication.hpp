@@ -15,6 +15,7 @@ class Replication {
   public:
     explicit Replication(Cluster& cluster) : cluster_(cluster) {
         completeness_.set_origin(cluster.setup.origin);
+        completeness_.infer_roles();
     }
 
     void request_sent(Node& node, const Message& request);

@@ -274,18 +274,22 @@ void Voting::response_delivered(Node& node, const Message& response) {
          cluster_.has_votes(node, ballots, response.term))) {
         ballots.emplace(cluster_.setup.variants.term_after(response.term, node.id), response.from);
     }
-    const bool is_new = ballots.emplace(response.term, response.from).second;
-    if (!response.pre_vote && !cluster_.setup.steps) {
-        node.process.last_vote = keep(response);
-        if (!is_new || response.term < node.process.term.term) {
-            node.process.outdated_vote = node.process.last_vote;
-        }
-    }
+    bool is_new = ballots.emplace(response.term, response.from).second;
+    Term term = response.term;
     // The response may carry the voter's former term, or none.
     if (const auto request =
             requests_.find({node.id, response.from, response.pre_vote, response.token.value_or(0)});
-        request != requests_.end()) {
-        ballots.emplace(request->second->term, response.from);
+        request != requests_.end() && request->second->term != term) {
+        term = request->second->term;
+        is_new = ballots.emplace(term, response.from).second;
+    }
+    if (!response.pre_vote && !cluster_.setup.steps) {
+        Message vote = response;
+        vote.term = term;
+        node.process.last_vote = keep(vote);
+        if (!is_new || term < node.process.term.term) {
+            node.process.outdated_vote = node.process.last_vote;
+        }
     }
 }
 
@@ -305,9 +309,14 @@ void Voting::leads(Node& node, Term term, const Claim& claim) {
         cluster_.report(
             Rule::election_quorum,
             node,
-            fmt::format("{} of term {} before it had received votes from a quorum",
+            fmt::format("{} of term {} before it had received votes from a quorum{}",
                         claim ? "sent appends or heartbeats as the leader" : "became leader",
-                        term),
+                        term,
+                        outdated && outdated->term != 0 && outdated->term < term
+                            ? fmt::format("; the quoted vote of n{} was for term {}",
+                                          cluster_.name(outdated->from),
+                                          outdated->term)
+                            : ""),
             {claim, outdated, request});
     } else if (claim && cluster_.findings.applies(Rule::election_quorum) &&
                !cluster_.is_quorum(node, [&](NodeId voter) {

@@ -3,6 +3,11 @@
 #include <fmt/format.h>
 
 namespace squall::checker {
+namespace {
+
+constexpr const char* acts_as_leader = "sent appends or heartbeats in";
+
+}  // namespace
 
 void LeaderCompleteness::elected(const TraceEventId& event,
                                  std::uint64_t term,
@@ -17,9 +22,10 @@ void LeaderCompleteness::elected(const TraceEventId& event,
             invariant_.violate(
                 event,
                 what.event,
-                fmt::format("n{} leads term {} without the entry {} of term {}, which n{} "
+                fmt::format("n{} {} term {} without the entry {} of term {}, which n{} "
                             "committed in term {}",
                             event.node,
+                            infers_roles_ ? acts_as_leader : "leads",
                             term,
                             own_index(what.index, origin_),
                             what.entry_term,
@@ -42,12 +48,13 @@ void LeaderCompleteness::committed(const TraceEventId& event,
             invariant_.violate(
                 event,
                 leader->second.event,
-                fmt::format("n{} committed index {} in term {}, but n{} led term {} with a log "
+                fmt::format("n{} committed index {} in term {}, but n{} {} term {} with a log "
                             "that ended at {}",
                             event.node,
                             own_index(index, origin_),
                             term,
                             leader->second.event.node,
+                            infers_roles_ ? acts_as_leader : "led",
                             leader->first,
                             own_index(leader->second.last, origin_)));
         }

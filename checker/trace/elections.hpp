@@ -21,6 +21,9 @@ class LeaderCompleteness {
     /// See `own_index`.
     void set_origin(std::int64_t origin) { origin_ = origin; }
 
+    /// Makes findings speak of messages, because no event shows the role of their sender.
+    void infer_roles() { infers_roles_ = true; }
+
     /// `last` and `term_at`: of the log with which the node became leader of the term.
     void elected(const TraceRecord& record,
                  std::uint64_t term,
@@ -65,6 +68,7 @@ class LeaderCompleteness {
     std::map<std::uint64_t, Leader> leaders_;  ///< By term; the first of each.
     std::map<std::uint64_t, Commit> commits_;  ///< By term, the furthest of each.
     std::int64_t origin_ = 0;
+    bool infers_roles_ = false;
 };
 
 /// Bounded term growth: no node begins one term after the other in which nobody else takes part,

@@ -136,6 +136,57 @@ TEST(MessageRules, AVoteThatArrivedJustBeforeTheNextTermIsQuoted) {
     EXPECT_EQ(check->messages[1].sent, milliseconds(5));
 }
 
+Check finding_of(const Wire& w, const std::string& rule) {
+    const std::vector<Check> checks = w.rules.checks();
+    const auto check = std::ranges::find(checks, rule, &Check::rule);
+    return check == checks.end() ? Check{} : *check;
+}
+
+TEST(MessageRules, AnOldVoteHasTheTermOfItsRequest) {
+    for (const Term stated : {0U, 1U, 2U}) {
+        Wire w;
+        w.begin();
+        const Message request = w.ask(1, 3, 2, {1, 1});
+        w.send({.kind = Kind::vote_response,
+                .from = 3,
+                .to = 1,
+                .granted = true,
+                .term = stated,
+                .token = request.token});
+        w.append(1, 2, 3, {1, 1});
+
+        EXPECT_TRUE(finding_of(w, "election-quorum").reason.ends_with("vote of n3 was for term 2"))
+            << stated;
+    }
+}
+
+TEST(MessageRules, AVoteRequestIsNotCalledAVote) {
+    Wire w;
+    w.ask(3, 1, 2);
+    w.respond(w.ask(2, 3, 2));
+
+    const Check check = finding_of(w, "one-vote");
+    EXPECT_EQ(check.headline, "{} requested votes and voted for another node in one term");
+    EXPECT_TRUE(check.reason.contains("n3 requested votes in term 2")) << check.reason;
+    EXPECT_TRUE(check.reason.contains("voted for n2")) << check.reason;
+}
+
+TEST(MessageRules, AnIncompleteLogBelongsToTheLaterSenderInEitherOrder) {
+    for (const bool commit_first : {false, true}) {
+        Wire w;
+        w.begin();
+        w.append(1, 2, 1, {1, 1}, {}, commit_first ? 1 : 0);
+        w.respond(w.ask(3, 1, 2));
+        w.append(3, 1, 2, {});
+        w.append(1, 2, 1, {1, 1}, {}, 1);
+
+        const Check check = finding_of(w, "complete-leader");
+        EXPECT_EQ(check.node, 3U);
+        EXPECT_TRUE(check.reason.contains("n3 sent appends or heartbeats in term 2"))
+            << check.reason;
+    }
+}
+
 TEST(MessageRules, ARequestThatASnapshotCoversWhollyMayBeRejected) {
     expect_rule("keep-acknowledged", [](Wire& w, bool bug) {
         w.respond(w.append(1, 2, 1, {1, 1}, {}, 1));

@@ -63,7 +63,7 @@ Results headline_candidates(const Results& results,
 
 void add_stoppage(const triage::Stoppage& stoppage, Results& results) {
     const NodeNames names(results.plan);
-    std::vector<std::string> stage{names.in(fmt::format("from {:.1f} s to {:.1f} s, {}",
+    std::vector<std::string> stage{names.in(fmt::format("from {:.3f} s to {:.3f} s, {}",
                                                         history::to_seconds(stoppage.from),
                                                         history::to_seconds(stoppage.to),
                                                         stoppage.sentence)),
@@ -109,13 +109,13 @@ void add_clues(const checker::Check& stated,
     }
     if (const NodeMessage* vote = triage::quoted_response(stated, material.messages);
         vote != nullptr && stated.rule == "election-quorum") {
+        // A response need not state the term of its request, so the finding names that.
         results.clues.push_back({.label = "old vote",
                                  .lines = {material.names.in(fmt::format(
-                                     "{:.3f} s: n{} received a vote of n{} with term {}",
+                                     "{:.3f} s: n{} received an outdated or repeated vote of n{}",
                                      history::to_seconds(vote->received),
                                      vote->to,
-                                     vote->from,
-                                     vote->term))}});
+                                     vote->from))}});
     }
     if ((stated.rule == "commit-quorum" || stated.rule == "election-quorum") &&
         results.plan.nodes % 2 == 0 && !changes_members(results.plan)) {
@@ -124,19 +124,6 @@ void add_clues(const checker::Check& stated,
              .lines = {fmt::format("the cluster has {} nodes, so a majority is {}",
                                    results.plan.nodes,
                                    results.plan.nodes / 2 + 1)}});
-    }
-    const auto is_quoted_request = [&stated](const NodeMessage& message) {
-        return (message.name == "vote_request" || message.name == "append_request") &&
-               message.from == stated.node &&
-               std::ranges::any_of(stated.messages, [&message](const auto& quoted) {
-                   return quoted.from == message.from && quoted.to == message.to &&
-                          quoted.sent == message.sent;
-               });
-    };
-    if (stated.rule == "one-vote" && std::ranges::any_of(material.messages, is_quoted_request)) {
-        results.clues.push_back(
-            {.label = "own vote",
-             .lines = {"a node that campaigns or leads in a term counts as voting for itself"}});
     }
     if (results.plan.nodes == 1 && results.plan.swarm && !results.plan.has(Ability::full_record) &&
         checker::is_of_service(stated.name)) {

@@ -136,6 +136,8 @@ class Inspector {
             "state",
             crash.node,
             triage::latest_assignments(found.assignments, triage::state_behind(crash), false));
+        // Most crashes read an entry that is gone, far from the code that removed it.
+        add_assignments("log cut", crash.node, triage::last_cut(found.assignments));
     }
 
     /// A start only reloads the log, so its assignments rank below those before it.

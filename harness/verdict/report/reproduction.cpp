@@ -117,17 +117,20 @@ std::string shrinkage_words(const Results& results) {
                            shrunk_check(results),
                            cut_short);
     }
-    return results.shrunk_to
-               ? fmt::format("Shrunk to {}; {} still fails. The original run has {}.{}",
-                             to_text(shrinkage->after),
-                             shrunk_check(results),
-                             to_text(shrinkage->before),
-                             cut_short)
-               : fmt::format("This run ({}) was shrunk from one with {}, and {} still fails.{}",
-                             to_text(shrinkage->after),
-                             to_text(shrinkage->before),
-                             shrunk_check(results),
-                             cut_short);
+    return results.shrunk_to ? fmt::format(
+                                   "Shrunk to {}; {} still fails. The original plan has {}. These "
+                                   "sizes exclude the recovery.{}",
+                                   to_text(shrinkage->after),
+                                   shrunk_check(results),
+                                   to_text(shrinkage->before),
+                                   cut_short)
+                             : fmt::format(
+                                   "The plan of this run ({}) was shrunk from one with {}, and {} "
+                                   "still fails. These sizes exclude the recovery.{}",
+                                   to_text(shrinkage->after),
+                                   to_text(shrinkage->before),
+                                   shrunk_check(results),
+                                   cut_short);
 }
 
 std::string shrink_command(const Results& results) {

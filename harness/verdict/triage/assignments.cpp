@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <array>
 #include <charconv>
+#include <memory>
 #include <optional>
 #include <ranges>
 #include <set>
@@ -53,6 +54,28 @@ bool concerns_state(const Assignment& assignment, const ConcernedState& state) {
            !assignment.stack.empty();
 }
 
+/// Reads a number, or the length of a collection.
+std::optional<std::int64_t> magnitude_of(std::string_view text) {
+    constexpr std::string_view length_prefix = "length ";
+    text.remove_prefix(text.starts_with(length_prefix) ? length_prefix.size() : 0);
+    std::int64_t value = 0;
+    const bool parsed =
+        std::from_chars(std::to_address(text.begin()), std::to_address(text.end()), value).ec ==
+        std::errc();
+    return parsed ? std::optional(value) : std::nullopt;
+}
+
+std::vector<Assignment> latest_lowering(std::span<const Assignment> all,
+                                        const ConcernedState& state) {
+    for (const Assignment& each : std::views::reverse(all)) {
+        if (const auto now = magnitude_of(each.new_value);
+            now && now < magnitude_of(each.old_value) && concerns_state(each, state)) {
+            return {each};
+        }
+    }
+    return {};
+}
+
 }  // namespace
 
 ConcernedState state_behind(const checker::Check& violation) {
@@ -96,20 +119,11 @@ std::vector<Assignment> latest_assignments(std::span<const Assignment> all,
 }
 
 std::vector<Assignment> last_decrease(std::span<const Assignment> all) {
-    const auto number = [](const std::string& text) -> std::optional<std::int64_t> {
-        std::int64_t value = 0;
-        const bool parsed =
-            std::from_chars(text.data(), text.data() + text.size(), value).ec == std::errc();
-        return parsed ? std::optional(value) : std::nullopt;
-    };
-    const ConcernedState rising{.variables = {"term", "commit_index"}};
-    for (const Assignment& each : std::views::reverse(all)) {
-        if (const auto now = number(each.new_value);
-            now && now < number(each.old_value) && concerns_state(each, rising)) {
-            return {each};
-        }
-    }
-    return {};
+    return latest_lowering(all, {.variables = {"term", "commit_index"}});
+}
+
+std::vector<Assignment> last_cut(std::span<const Assignment> all) {
+    return latest_lowering(all, {.variables = {"log"}});
 }
 
 std::vector<Assignment> unsaved_assignments(std::span<const Assignment> all, ConcernedState state) {

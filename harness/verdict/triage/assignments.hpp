@@ -43,6 +43,9 @@ struct ConcernedState {
 /// Returns the latest decrease of the term or the commit index, which Raft only ever raises.
 [[nodiscard]] std::vector<Assignment> last_decrease(std::span<const Assignment> all);
 
+/// Returns the latest assignment that made the log shorter.
+[[nodiscard]] std::vector<Assignment> last_cut(std::span<const Assignment> all);
+
 /// Returns the changes of durable variables that the end of an incarnation has lost.
 [[nodiscard]] std::vector<Assignment> unsaved_assignments(std::span<const Assignment> all,
                                                           ConcernedState state);

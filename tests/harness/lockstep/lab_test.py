@@ -30,6 +30,7 @@ BUGS = {
                                    '\tif lives+unnamed.counts[1]+unnamed.sum != 5 { panic("shared variable") }\n'
                                    '\tif bug == "term" { rf.Term = 0 }\n\trf.committed, rf.commit =',
     "\tif index > rf.First {": '\tif bug == "fatal" { log.Fatal("no room") } // EXITS\n'
+                               '\tif bug == "cuts" { rf.Log = rf.Log[:0] } // CUTS\n'
                                '\tif bug == "twice" { rf.GetState() }\n\tif index > rf.First {',
     "\tif rf.resetTimer(); !rf.holds(": '\tif bug == "rejects" {\n\t\trf.resetTimer()\n'
                                         "\t\trf.commit = -1 // LOWERS\n\t\treturn // REJECTS\n\t}\n"
@@ -80,6 +81,10 @@ func unwrap(data []byte) (snapshot []byte) {
 func (p *Persister) Keep(state, snapshot []byte) {
 	p.state, p.snapshot = state, snapshot
 }
+
+var none = struct{ term, index int }{-1, -1} // Its words resemble the highest address.
+
+func init() { none.term *= len(bug) + 1 }
 
 var lines = make(chan string)
 var _ = poll()
@@ -187,6 +192,7 @@ class Bugs(Case):
 
     def test_an_exit_and_a_wrong_delivery_have_their_lines(self):
         self.assertRegex(self.sim("fatal"), rf"stack +{self.place('// EXITS')}")
+        self.assertRegex(self.sim("cuts"), rf"log cut .* Log from length \d+ to length 0 at {self.place('// CUTS')}")
         self.assertRegex(self.sim("skip"), rf"(?s)delivered index 6 after index 4.*stack +{self.place('// DELIVERS')}")
 
     def test_an_outage_names_its_stage(self):

@@ -70,7 +70,8 @@ TEST(WaysAgain, AfterShrinkingWhatIsLeftComesFirstWithItsRate) {
     EXPECT_EQ(ways[1].how_often, "2 of 3 runs failed again (67 %)");
     EXPECT_EQ(shrinkage_words(results),
               "Shrunk to 1 fault, 2 operations, 2 nodes, 0.415 s; linearizable still fails. The "
-              "original run has 43 faults, 3444 operations, 5 nodes, 30.000 s.");
+              "original plan has 43 faults, 3444 operations, 5 nodes, 30.000 s. These sizes "
+              "exclude the recovery.");
     EXPECT_EQ(shrink_command(results), "");
     EXPECT_TRUE(has(reproduction_words(results), "and in 7 of 10 runs of the shrunk plan."));
     EXPECT_EQ(ways_again(cut_down("sim"))[0].how_often,
@@ -134,7 +135,7 @@ TEST(WaysAgain, WhatIsLeftLeadsBackToTheWholeRun) {
     results.shrunk_from = Shrinkage{.before = large, .after = small, .failed = 1, .runs = 1};
     const RunRecord record = storm(12, true).record_;
 
-    EXPECT_TRUE(has(shrinkage_words(results), "This run (1 fault"));
+    EXPECT_TRUE(has(shrinkage_words(results), "this run (1 fault"));
     EXPECT_TRUE(has(html(results, {.events = record.events}, {}), "../report.html"));
     EXPECT_TRUE(has(markdown(results, record.events), "](../report.html)"));
     EXPECT_EQ(shrink_command(results), "");

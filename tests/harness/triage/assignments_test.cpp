@@ -37,6 +37,17 @@ TEST(Assignments, OnlyChangesOfTheConcernedVariablesCountOutsideALoop) {
     EXPECT_TRUE(state_behind({.name = "linearizable", .node = 2}).variables.empty());
 }
 
+TEST(Assignments, OnlyAShorterLogIsACut) {
+    std::vector all{at_line(1, "log", "length 9"),
+                    at_line(2, "log", "length 11"),
+                    at_line(3, "log", ""),
+                    at_line(4, "commit_index", "0")};
+    all[0].old_value = all[1].old_value = "length 10";
+
+    EXPECT_EQ(lines_of(last_cut(all)), (Lines{1}));
+    EXPECT_TRUE(last_cut(std::span(all).subspan(1)).empty());
+}
+
 TEST(Assignments, TheFirstVariableAlwaysHasAPlace) {
     const std::vector all{at_line(1, "commit_index", "2"),
                           at_line(2, "commit_index", "3"),

@@ -7,7 +7,11 @@ import (
 	"runtime"
 	"slices"
 	"strconv"
+	"strings"
 )
+
+// lengthPrefix begins the description of a slice.
+const lengthPrefix = "length "
 
 // Assignment is a write to one of Raft's variables. docs/reference/lockstep.md lists them.
 type Assignment struct {
@@ -77,8 +81,8 @@ func (n *Node) Assigned(a Assignment) {
 	if old == now && reflect.ValueOf(a.New).Kind() == reflect.Slice && (a.Variable != "log" || a.Old.ending != endingOf(a.New)) {
 		old, now = "", "" // The length does not show this change.
 	}
-	from, fromErr := strconv.ParseInt(old, 10, 64)
-	to, toErr := strconv.ParseInt(now, 10, 64)
+	from, fromErr := strconv.ParseInt(strings.TrimPrefix(old, lengthPrefix), 10, 64)
+	to, toErr := strconv.ParseInt(strings.TrimPrefix(now, lengthPrefix), 10, 64)
 	site := assignmentSite{callers: a.Old.callers, name: a.Name, peer: a.Peer, changed: old != now || now == "",
 		lowered: fromErr == nil && toErr == nil && to < from}
 	others := slices.DeleteFunc(n.assignments.latest, func(each assigned) bool { return each.assignmentSite == site })
@@ -106,7 +110,7 @@ func describeValue(value any) string {
 	case v.Kind() == reflect.String:
 		return strconv.Quote(v.String())
 	case v.Kind() == reflect.Slice:
-		return "length " + strconv.Itoa(v.Len())
+		return lengthPrefix + strconv.Itoa(v.Len())
 	}
 	return ""
 }
