@@ -1,6 +1,7 @@
 #include "harness/systems/dialect/placements.hpp"
 
 #include <algorithm>
+#include <vector>
 
 #include "harness/systems/dialect/message_type.hpp"
 #include "history/assert.hpp"
@@ -17,6 +18,17 @@ std::string index_path(const Body& entry) {
     return found == entry.fields().end() ? "" : found->path;
 }
 
+/// Decoding leaves out the dummy entries with which a list may begin.
+std::vector<std::string_view> last_children(std::string_view list, std::size_t count) {
+    std::vector<std::string_view> texts;
+    for (Children each(list); each.next();) {
+        texts.push_back(each.json());
+    }
+    SQUALL_ASSERT(count <= texts.size());
+    texts.erase(texts.begin(), texts.end() - static_cast<std::ptrdiff_t>(count));
+    return texts;
+}
+
 }  // namespace
 
 void Placements::review(const Shape& shape, const Body& body, Message& message) {
@@ -24,65 +36,59 @@ void Placements::review(const Shape& shape, const Body& body, Message& message) 
         message.entries.empty()) {
         return;
     }
-    Children entries(body[shape.entries]);
-    const bool listed = entries.next();
-    SQUALL_ASSERT(listed);
+    const LogId position = *message.log;
+    const std::vector<std::string_view> texts =
+        last_children(body[shape.entries], message.entries.size());
     if (path_.empty()) {
-        path_ = index_path(Body(entries.json()));
+        path_ = index_path(Body(texts.front()));
     }
-    // Decoding has left out a dummy entry.
-    if (message.log->index == 0 && own_index(shape, entries.json()) == Index{0}) {
-        trusted_ = entries.next();
-    }
-    const std::optional<Index> own = trusted_ ? own_index(shape, entries.json()) : std::nullopt;
-    const Index expected = message.log->index + 1;
-    if (own == expected) {
-        remember(shape, entries, message);
-    } else if (!own || !repeats(message, *own, entries.json())) {
+    const std::optional<Index> own = own_index(texts.front(), message.origin);
+    const Index expected = position.index + 1;
+    if (!own || (*own != expected && !repeats(position,
+                                              {.term = message.entries.front().term, .index = *own},
+                                              texts.front()))) {
         trusted_ = false;
-    } else if (by_index_ && *own < expected) {
-        const auto skipped = std::min<Index>(expected - *own, message.entries.size());
-        message.entries.erase(message.entries.begin(),
-                              message.entries.begin() + static_cast<std::ptrdiff_t>(skipped));
-    } else {
-        message.misplaced = {.own = *own, .previous = message.log->index};
+        return;
+    }
+    if (*own > expected || (*own < expected && !by_index_)) {
+        message.misplaced = {.own = *own, .previous = position.index};
         message.log.reset();
         message.entries.clear();
+        return;
     }
+    const auto skipped = std::min<std::size_t>(expected - *own, texts.size());
+    message.entries.erase(message.entries.begin(),
+                          message.entries.begin() + static_cast<std::ptrdiff_t>(skipped));
+    remember(position.index, std::span(texts).subspan(skipped), message);
 }
 
 /// Returns it in the numbering of Message.
-std::optional<Placements::Index> Placements::own_index(const Shape& shape,
-                                                       std::string_view entry) const {
+std::optional<Placements::Index> Placements::own_index(std::string_view entry,
+                                                       std::int64_t origin) const {
     const auto stated = path_.empty() ? std::nullopt : integer_of(value_at(entry, path_));
-    if (!stated || *stated + shape.log_index.offset < 0) {
+    if (!stated || *stated <= origin) {
         return std::nullopt;
     }
-    return static_cast<Index>(*stated + shape.log_index.offset);
+    return static_cast<Index>(*stated - origin);
 }
 
-/// Returns whether the first entry was sent in its place before, or is the one that the position
-/// names.
-bool Placements::repeats(const Message& message, Index own, std::string_view entry) const {
-    const checker::rules::LogId id{.term = message.entries.front().term, .index = own};
-    const auto known = digests_.find(id);
-    return known == digests_.end() ? continued_ && id == message.log
-                                   : known->second == digest_of(entry);
+/// Returns whether the entry is the one that the position names, or was sent in its place before.
+bool Placements::repeats(LogId position, LogId own, std::string_view entry) const {
+    const auto known = digests_.find(own);
+    return (own == position && (continued_ || by_index_)) ||
+           (known != digests_.end() && known->second == digest_of(entry));
 }
 
-/// `entries` is at the message's first entry.
-void Placements::remember(const Shape& shape, Children entries, const Message& message) {
-    SQUALL_ASSERT(message.log.has_value());
-    Index index = message.log->index;
-    continued_ = continued_ || index > 0;
-    for (const checker::rules::Entry& entry : message.entries) {
-        const auto [place, added] = digests_.try_emplace({.term = entry.term, .index = ++index});
-        if (added) {
-            place->second = digest_of(entries.json());
-            trusted_ = trusted_ && own_index(shape, entries.json()) == index;
-        }
-        if (!entries.next()) {
-            break;
+void Placements::remember(Index previous,
+                          std::span<const std::string_view> texts,
+                          const Message& message) {
+    SQUALL_ASSERT(texts.size() == message.entries.size());
+    continued_ = continued_ || previous > 0;
+    for (std::size_t i = 0; i < texts.size(); ++i) {
+        const LogId id{.term = message.entries[i].term, .index = previous + 1 + i};
+        if (const auto [place, added] = digests_.try_emplace(id); added) {
+            place->second = digest_of(texts[i]);
+            trusted_ = trusted_ && own_index(texts[i], message.origin) == id.index;
         }
     }
     while (digests_.size() > remembered_entries_max) {

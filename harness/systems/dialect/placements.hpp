@@ -8,7 +8,9 @@
 #include <cstdint>
 #include <map>
 #include <optional>
+#include <span>
 #include <string>
+#include <string_view>
 
 #include "harness/systems/dialect/body.hpp"
 #include "harness/systems/dialect/mapping.hpp"
@@ -21,22 +23,24 @@ class Placements {
     /// repeats from before its position.
     explicit Placements(bool by_index) : by_index_(by_index) {}
 
-    /// Takes each decoded message once, in the order of sending. If an append is out of place, this
-    /// removes the entries that its follower skips, or else sets `misplaced` and removes its log.
+    /// Takes each decoded message with its origin once, in the order of sending. If an append is
+    /// out of place, this removes the entries that its follower skips, or else sets `misplaced` and
+    /// removes its log.
     void review(const Shape& shape, const Body& body, Message& message);
 
   private:
     using Index = checker::rules::Index;
+    using LogId = checker::rules::LogId;
 
-    [[nodiscard]] std::optional<Index> own_index(const Shape& shape, std::string_view entry) const;
-    [[nodiscard]] bool repeats(const Message& message, Index own, std::string_view entry) const;
-    void remember(const Shape& shape, Children entries, const Message& message);
+    [[nodiscard]] std::optional<Index> own_index(std::string_view entry, std::int64_t origin) const;
+    [[nodiscard]] bool repeats(LogId position, LogId own, std::string_view entry) const;
+    void remember(Index previous, std::span<const std::string_view> texts, const Message& message);
 
     bool by_index_;
     bool trusted_ = true;
     bool continued_ = false;  ///< An append with a position above 0 has agreed.
     std::string path_;        ///< Of the index within an entry. Empty until the first entry.
-    std::map<checker::rules::LogId, std::uint64_t> digests_;  ///< Of the latest entries in place.
+    std::map<LogId, std::uint64_t> digests_;  ///< Of the latest entries in place.
 };
 
 }  // namespace squall::harness::dialect

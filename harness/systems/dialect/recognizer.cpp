@@ -89,10 +89,10 @@ void Recognizer::decode_and_note(const Shape& shape, const Body& body, Message& 
         note(fmt::format(
             "Some {} was read only in part, because {}.", name_of(shape.kind), problem));
     }
+    message.origin = origin_;
     if (settled_) {
         placements_.review(shape, body, message);
     }
-    message.origin = origin_;
     if (message.kind != Kind::unknown) {
         leads_[message.from] = is_leader_request(message.kind);
     }

@@ -180,6 +180,29 @@ TEST(Dialect, TheVariantForOwnIndicesKeepsTheOtherRulesAndAllowsNoGap) {
     EXPECT_FALSE(gap.reasons.contains("--variant"));
 }
 
+TEST(Dialect, WithTheVariantEveryAppendMayRepeatTheEntryAtItsPosition) {
+    Talk talk({}, "variants = ['entries_by_index']");
+    replicate_indexed(talk, 1);
+    for (int index = 1; index < 20; ++index) {
+        send_indexed(talk, index, {index, index + 1}, index);
+    }
+    send_indexed(talk, 5, {5, 20}, 20);
+
+    EXPECT_EQ(talk.result(), "") << talk.reasons;
+}
+
+TEST(Dialect, EntriesMayCountFromZeroWhilePositionsAreLengths) {
+    Talk talk;
+    talk.elect(1, 1, 0);
+    send_indexed(talk, 0, {1, 2}, 0, -1);
+    for (int index = 2; index < 20; ++index) {
+        send_indexed(talk, index - 1, {index, index + 1}, index, -1);
+        send_indexed(talk, index + 1, {index + 2, index + 2}, index, -1);
+    }
+
+    EXPECT_EQ(talk.result(), "") << talk.reasons;
+}
+
 TEST(Dialect, AnIndexThatCountsFromASnapshotIsNoPosition) {
     for (const bool bug : {false, true}) {
         Talk talk;
