@@ -40,10 +40,19 @@ double FirstCells::needed_s(std::span<const std::uint32_t> waiting) const {
     return total_s;
 }
 
-void FirstCells::fit(std::span<const std::uint32_t> waiting, double room_s) {
+double FirstCells::spare_s(std::span<const std::uint32_t> waiting, RealTime time) const {
+    double longest_s = 0;
+    for (const std::uint32_t ordinal : waiting) {
+        longest_s = std::max(longest_s, cells_[ordinal].attempt_s());
+    }
+    // The other jobs may stay busy, so the longest attempt must fit into this one.
+    return std::min(time.left_s - longest_s, time.room_s() - needed_s(waiting));
+}
+
+void FirstCells::fit(std::span<const std::uint32_t> waiting, RealTime time) {
     constexpr double usable_share = 0.85;  // Retries and slow services take the rest.
     constexpr double length_min_s = 20;    // A shorter run has hardly any fault.
-    const double excess_s = needed_s(waiting) - (usable_share * room_s);
+    const double excess_s = needed_s(waiting) - (usable_share * time.room_s());
     double lengths_s = 0;
     for (const std::uint32_t ordinal : waiting) {
         lengths_s += adjustable_s(cells_[ordinal]);
@@ -51,9 +60,14 @@ void FirstCells::fit(std::span<const std::uint32_t> waiting, double room_s) {
     for (const std::uint32_t ordinal : waiting) {
         shortened_.erase(ordinal);
         const double length_s = adjustable_s(cells_[ordinal]);
-        if (excess_s > 0 && length_s > length_min_s) {
-            const double fitted_s =
-                std::max(length_min_s, std::floor(length_s * (1 - (excess_s / lengths_s))));
+        if (length_s <= length_min_s) {
+            continue;
+        }
+        // However many jobs there are, one run cannot outlast the budget.
+        const double cut_s = std::max(excess_s * length_s / lengths_s,
+                                      cells_[ordinal].run_s - (usable_share * time.left_s));
+        if (cut_s > 0) {
+            const double fitted_s = std::max(length_min_s, std::floor(length_s - cut_s));
             Cell& cell = shortened_.emplace(ordinal, cells_[ordinal]).first->second;
             cell.like.time_limit = history::from_seconds(fitted_s);
             cell.run_s -= length_s - fitted_s;

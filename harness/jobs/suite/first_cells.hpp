@@ -11,6 +11,15 @@
 
 namespace squall::harness::suite {
 
+/// The time that is left for cells with real processes.
+struct RealTime {
+    double left_s = 0;  ///< Of the budget.
+    unsigned jobs = 1;
+    double taken_s = 0;  ///< By the cells that are running.
+
+    [[nodiscard]] double room_s() const { return (jobs * left_s) - taken_s; }
+};
+
 class FirstCells {
   public:
     /// The cells must outlive it.
@@ -22,12 +31,13 @@ class FirstCells {
     /// Returns the ordinals of the first cells that use real processes.
     [[nodiscard]] const std::vector<std::uint32_t>& real() const { return real_; }
 
-    /// Returns the time for one attempt of each of these cells, without shortening.
-    [[nodiscard]] double needed_s(std::span<const std::uint32_t> waiting) const;
+    /// Returns for how long a free job may do other work, so that each of these cells still gets
+    /// an attempt without shortening. It may be negative.
+    [[nodiscard]] double spare_s(std::span<const std::uint32_t> waiting, RealTime time) const;
 
-    /// Shortens the runs of these cells in proportion, until their attempts fit into `room_s`
-    /// together. A later call may lengthen them again. Searches choose their own lengths.
-    void fit(std::span<const std::uint32_t> waiting, double room_s);
+    /// Shortens the runs of these cells in proportion, until their attempts fit into the time. A
+    /// later call may lengthen them again. Searches choose their own lengths.
+    void fit(std::span<const std::uint32_t> waiting, RealTime time);
 
     /// Returns the cell as it is to run.
     [[nodiscard]] const Cell& cell(std::uint32_t ordinal) const;
@@ -37,6 +47,8 @@ class FirstCells {
     }
 
   private:
+    [[nodiscard]] double needed_s(std::span<const std::uint32_t> waiting) const;
+
     std::span<const Cell> cells_;
     std::vector<double> ranks_;
     std::vector<std::uint32_t> real_;

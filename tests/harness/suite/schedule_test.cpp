@@ -257,8 +257,8 @@ TEST(FirstCells, RunsGetShorterOnlyToFitAndStayUseful) {
                                   real_cell("process/c", 120),
                                   real_cell("process/search", 30)};
     FirstCells first(cells, 1);
-    const auto lengths = [&](double room_s) {
-        first.fit(first.real(), room_s);
+    const auto lengths = [&](double left_s, unsigned jobs = 1) {
+        first.fit(first.real(), {.left_s = left_s, .jobs = jobs});
         std::vector<double> found;
         for (const std::uint32_t ordinal : first.real()) {
             found.push_back(history::to_seconds(first.cell(ordinal).like.time_limit));
@@ -266,7 +266,7 @@ TEST(FirstCells, RunsGetShorterOnlyToFitAndStayUseful) {
         return found;
     };
 
-    EXPECT_DOUBLE_EQ(first.needed_s(first.real()), 15 + 75 + 125 + 3 * 35);
+    EXPECT_EQ(lengths(101, 8), (std::vector<double>{10, 70, 80, 30}));
     EXPECT_EQ(lengths(260), (std::vector<double>{10, 35, 60, 30}));
     EXPECT_DOUBLE_EQ(first.cell(2).run_s, 65);
     EXPECT_EQ(lengths(-5), (std::vector<double>{10, 20, 20, 30}));
@@ -274,12 +274,22 @@ TEST(FirstCells, RunsGetShorterOnlyToFitAndStayUseful) {
     EXPECT_FALSE(first.is_shortened(2));
 }
 
+TEST(FirstCells, OtherWorkGetsOnlyTheTimeThatTheyLeave) {
+    const std::vector<Cell> cells{real_cell("process/a", 395), real_cell("process/b", 95)};
+    const FirstCells first(cells, 1);
+
+    EXPECT_DOUBLE_EQ(first.spare_s({}, {.left_s = 600}), 600);
+    EXPECT_DOUBLE_EQ(first.spare_s(first.real(), {.left_s = 600}), 100);
+    EXPECT_DOUBLE_EQ(first.spare_s(first.real(), {.left_s = 600, .jobs = 2}), 200);
+    EXPECT_DOUBLE_EQ(first.spare_s(first.real(), {.left_s = 600, .jobs = 2, .taken_s = 550}), 150);
+}
+
 TEST(FirstCells, ACellThatHasStartedKeepsItsLength) {
     const std::vector<Cell> cells{real_cell("process/a", 60), real_cell("process/b", 60)};
     FirstCells first(cells, 1);
-    first.fit(first.real(), 0);
+    first.fit(first.real(), {.left_s = 0});
 
-    first.fit(std::vector<std::uint32_t>{1}, 500);
+    first.fit(std::vector<std::uint32_t>{1}, {.left_s = 500});
 
     EXPECT_TRUE(first.is_shortened(0));
     EXPECT_FALSE(first.is_shortened(1));

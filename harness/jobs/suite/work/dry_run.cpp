@@ -29,9 +29,9 @@ double budget_s(const suite::Budget& budget) {
 /// chooses other cells, but about as many.
 std::string shortening_text(const suite::SuiteFile& file,
                             const suite::Expansion& expansion,
-                            double room_s) {
+                            double left_s) {
     suite::FirstCells first(expansion.cells, file.seed.value_or(0));
-    first.fit(first.real(), room_s);
+    first.fit(first.real(), {.left_s = left_s, .jobs = file.process_jobs});
     std::vector<double> lengths_s;
     for (const std::uint32_t ordinal : first.real()) {
         if (first.is_shortened(ordinal)) {
@@ -89,7 +89,7 @@ std::string dry_run_text(const suite::SuiteFile& file, const suite::Expansion& e
             clock_text(processes_s / file.process_jobs));
     }
     if (file.shorten_runs) {
-        out += shortening_text(file, expansion, state.left_s * file.process_jobs);
+        out += shortening_text(file, expansion, state.left_s);
     }
     return out;
 }

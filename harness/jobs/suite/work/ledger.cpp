@@ -27,6 +27,14 @@ void remove_directory(const std::string& path) {
     std::filesystem::remove_all(path, ignored);
 }
 
+suite::NextStep with_note(suite::NextStep step, const std::string& note) {
+    auto* done = std::get_if<store::CellEnd>(&step);
+    if (done != nullptr && done->verdict == "valid" && !note.empty()) {
+        done->reason += (done->reason.empty() ? "" : "; ") + note;
+    }
+    return step;
+}
+
 }  // namespace
 
 SuiteLedger::SuiteLedger(store::ResultsStore& store,
@@ -74,7 +82,9 @@ std::uint64_t SuiteLedger::first_seed(std::uint32_t cell) const {
 }
 
 suite::NextStep SuiteLedger::next(std::uint32_t cell, suite::TimeLeft left) const {
-    return suite::next_step(cells_[cell], views_[cell].ended, left, first_seed(cell), limits_);
+    return with_note(
+        suite::next_step(cells_[cell], views_[cell].ended, left, first_seed(cell), limits_),
+        views_[cell].note);
 }
 
 SuiteLedger::Begun SuiteLedger::begin(std::uint32_t cell, std::uint64_t seed) {
@@ -135,8 +145,10 @@ void SuiteLedger::finish(std::uint32_t cell, const store::CellEnd& end) {
 }
 
 void SuiteLedger::give_up(std::uint32_t cell, const std::string& reason) {
-    const suite::NextStep step = suite::next_step(
-        cells_[cell], views_[cell].ended, {}, first_seed(cell), {0, limits_.failures_max});
+    const suite::NextStep step = with_note(
+        suite::next_step(
+            cells_[cell], views_[cell].ended, {}, first_seed(cell), {0, limits_.failures_max}),
+        views_[cell].note);
     // An earlier session may have begun it.
     const auto* done = std::get_if<store::CellEnd>(&step);
     finish(cell, done != nullptr ? *done : store::CellEnd{CellState::not_run, "", reason});

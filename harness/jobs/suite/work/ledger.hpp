@@ -4,6 +4,7 @@
 
 #include <cstdint>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "harness/jobs/suite/cell_course.hpp"
@@ -51,6 +52,9 @@ class SuiteLedger {
 
     void finish(std::uint32_t cell, const store::CellEnd& end);
 
+    /// Adds a note to the cell's verdict, if that turns out to be valid.
+    void qualify(std::uint32_t cell, std::string note) { views_[cell].note = std::move(note); }
+
     /// There is no time left for the cell.
     void give_up(std::uint32_t cell, const std::string& reason);
 
@@ -63,6 +67,7 @@ class SuiteLedger {
         store::CellState state = store::CellState::pending;
         std::vector<store::AttemptRow> ended;
         std::uint32_t number = 0;  ///< Of attempts that began.
+        std::string note{};
     };
 
     [[nodiscard]] std::uint64_t first_seed(std::uint32_t cell) const;

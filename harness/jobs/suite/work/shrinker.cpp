@@ -58,7 +58,9 @@ bool SuiteShrinker::takes(const suite::Cell& cell,
                                        .suite_ends = suite_ends && !simulated};
     const std::string obstacle = suite::why_not_shrunk(
         facts, budget_s(cell), simulated ? std::numeric_limits<double>::max() : left_s);
-    had_.insert(tried);
+    if (obstacle.empty()) {
+        had_.insert(tried);
+    }
     if (group) {
         failure.signature = *group;
     }

@@ -58,15 +58,14 @@ std::vector<std::uint32_t> SuiteWork::waiting_first_cells() const {
     return waiting;
 }
 
-/// Attempts seldom take their estimated time, so this precedes each decision.
-void SuiteWork::fit_first_cells() {
-    double room_s = options_.process_jobs * clock_.left_s();
+suite::RealTime SuiteWork::real_time() const {
+    suite::RealTime time{.left_s = clock_.left_s(), .jobs = options_.process_jobs};
     for (const std::uint32_t ordinal : children_.cells()) {
         if (cells_[ordinal].tier == Tier::processes) {
-            room_s -= std::max(0.0, children_.left_s(ordinal).value_or(0));
+            time.taken_s += std::max(0.0, children_.left_s(ordinal).value_or(0));
         }
     }
-    first_.fit(waiting_first_cells(), room_s);
+    return time;
 }
 
 suite::ScheduleState SuiteWork::state() const {
@@ -91,8 +90,9 @@ void SuiteWork::go_on() {
         return;
     }
     for (;;) {
+        // Attempts seldom take their estimated time, so each decision needs a new fit.
         if (file_.shorten_runs) {
-            fit_first_cells();
+            first_.fit(waiting_first_cells(), real_time());
         }
         const suite::ScheduleState now = state();
         if (now.pending.empty() && now.running.empty()) {
@@ -186,15 +186,13 @@ void SuiteWork::on_exit(std::uint32_t ordinal, const SuiteTaskEnd& end) {
                      {end.wait_status, end.timed_out, end.duration_ms, unix_ms()});
     ended.program = options_.programs.at(ordinal).tested;
     const bool stops = stops_after(cell, ended);
-    if (ended.verdict == "valid" && first_.is_shortened(ordinal)) {
-        ended.reason += ended.reason.empty() ? "" : "; ";
-        ended.reason += "runs were shortened to fit the budget";
+    if (first_.is_shortened(ordinal)) {
+        ledger_.qualify(ordinal, "runs were shortened to fit the budget");
     }
     // Shrinking must not displace a kind of cell that has not run yet.
     std::vector<std::uint32_t> waiting = waiting_first_cells();
     std::erase(waiting, ordinal);
-    const double spare_s = clock_.left_s() - (first_.needed_s(waiting) / options_.process_jobs);
-    const bool shrinks = shrinker_.takes(cell, ended, stops, spare_s);
+    const bool shrinks = shrinker_.takes(cell, ended, stops, first_.spare_s(waiting, real_time()));
     const double left_s =
         std::min(history::to_seconds(task.until - SuiteClock::Steady::now()), clock_.left_s());
     const suite::NextStep next =

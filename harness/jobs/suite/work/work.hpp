@@ -59,7 +59,7 @@ class SuiteWork {
 
   private:
     [[nodiscard]] std::vector<std::uint32_t> waiting_first_cells() const;
-    void fit_first_cells();
+    [[nodiscard]] suite::RealTime real_time() const;
     [[nodiscard]] suite::ScheduleState state() const;
     void step(std::uint32_t ordinal, double left_s);
     void start(std::uint32_t ordinal, suite::Again what, double left_s);
