@@ -142,6 +142,14 @@ class Bugs(Case):
         self.assertIn("at least 3 nodes", self.sim("", "--search --seeds 10"))
         self.assertIn("needs at least 3", self.squall(64, "sim --seed 1 --nodes 2 --bin", self.host))
 
+    def test_a_search_that_runs_out_of_time_before_the_main_faults_is_unknown(self):
+        # The host starts later than the budget ends, so only the first plan runs.
+        slow = self.folder / "slow"
+        slow.write_text(f'#!/bin/sh\n[ ! -e started ] || sleep 2\ntouch started\nexec {self.host}\n')
+        slow.chmod(0o755)
+        output = self.squall(2, "sim --seed 11 --jobs 1 --search --for 1s --bin ./slow")
+        self.assertRegex(output, "the time ran out before any .* took effect; raise --for")
+
     def test_each_unsaved_promise_is_found_within_ten_plans_and_replays(self):
         for bug, clue, line in [("vote", r"unsaved +\S+ s: n\d changed VotedFor from -1 to \d", "rf.VotedFor, reply"),
                                 ("term", r"s: n\d changed Term from 0", "rf.Term, rf.VotedFor"),

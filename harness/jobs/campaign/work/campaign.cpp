@@ -18,6 +18,7 @@
 #include "harness/jobs/experiment/stopwatch.hpp"
 #include "harness/jobs/experiment/tested_system.hpp"
 #include "harness/jobs/request/plan_check.hpp"
+#include "harness/search/bursts.hpp"
 #include "harness/support/exit_code.hpp"
 #include "harness/support/failure.hpp"
 #include "harness/support/os/files.hpp"
@@ -88,10 +89,17 @@ std::vector<std::string> classes_to_hit(const request::Planner& planner, bool se
     return required;
 }
 
-std::vector<std::string> main_classes_of(const Plan& plan) {
-    std::vector<std::string> classes = plan.fault_classes;
-    std::erase_if(classes, [](const std::string& name) {
-        return name != "partition" && name != "kill" && name != "pause";
+/// Returns the main fault classes that surely apply to the system in a simulated search.
+std::vector<std::string> main_classes_of(const Campaign& campaign) {
+    const Plan plan = campaign.planner.plan(campaign.first_seed);
+    const DeclaredLimits& limits = plan.declared_limits;
+    const bool partitions = plan.nodes > 1;
+    const bool kills = !limits.log_in_memory && !limits.minority_restarts;
+    std::vector<std::string> classes =
+        search::usable_classes(plan, campaign.planner.simulated_scope());
+    std::erase_if(classes, [&](const std::string& name) {
+        return name != "pause" && (name != "partition" || !partitions) &&
+               (name != "kill" || !kills);
     });
     return classes;
 }
@@ -126,8 +134,8 @@ class CampaignLoop {
             }
             // The reader of a summary pools several commands, and judges their coverage itself.
             if (options_.search && options_.time && options_.runs == unlimited_runs &&
-                options_.summary.empty() && !named) {
-                tally_.main_classes = main_classes_of(campaign.planner.common());
+                options_.summary.empty()) {
+                tally_.main_classes = main_classes_of(campaign);
             }
         }
         if (options_.time) {
