@@ -199,6 +199,22 @@ class Guesser {
                term == read(append, &Shape::log_term) && term < read(first, &Shape::term);
     }
 
+    /// Whether an entry with a term carries this index, so that no dummy entry can have it.
+    [[nodiscard]] bool has_entry_at(const Samples& appends, std::int64_t index) const {
+        for (const Sample* append : appends) {
+            const Shape& fields = shape(*append);
+            Children each(append->body[fields.entries]);
+            // It is the first entry, or follows the dummy.
+            for (int left = 2; left > 0 && each.next(); --left) {
+                if (integer_of(value_at(each.json(), fields.entry_term)) > 0 &&
+                    own_index_of(each.json()) == index) {
+                    return true;
+                }
+            }
+        }
+        return false;
+    }
+
     /// The position without a term is the one before the first entry.
     void place_log(const Samples& appends) {
         for (const Sample* append : appends) {
@@ -212,7 +228,8 @@ class Guesser {
             } else if (has_term ? index.value_or(0) == 0 : index.has_value()) {
                 const std::string_view first = value_at(append->body[shape(*append).entries], "0");
                 const bool dummy = integer_of(value_at(first, shape(*append).entry_term)) == 0;
-                origin_ = has_term ? -1 : index.value_or(0) + (dummy ? 1 : 0);
+                const bool follows = dummy && !has_entry_at(appends, index.value_or(0) + 1);
+                origin_ = has_term ? -1 : index.value_or(0) + (follows ? 1 : 0);
                 break;
             }
         }

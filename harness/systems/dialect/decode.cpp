@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <array>
 
+#include "harness/systems/dialect/message_type.hpp"
+
 namespace squall::harness::dialect {
 namespace {
 
@@ -30,6 +32,10 @@ std::string_view decode_entries(const Shape& shape, const Body& body, Message& m
         // Some programs write 0 for the empty log, although their other indices have an offset.
         if (index < 0 && message.entries.empty() && (term > 0U || shape.entry_term.empty())) {
             index = 0;
+        }
+        // The dummy entry may be the very one that the position names.
+        if (index == 0 && term == 0U && own_index_of(entry) == -shape.log_index.offset) {
+            continue;
         }
         if ((++index <= 0) != (term == 0U)) {
             if (index > 1) {
@@ -128,6 +134,19 @@ std::string_view decode_as(Kind kind, const Shape& shape, const Body& body, Mess
 }
 
 }  // namespace
+
+std::string own_index_path(std::string_view entry) {
+    const Body body(entry);
+    const auto found = std::ranges::find_if(body.fields(), [](const Body::Field& field) {
+        return is_among(word_of(field.path), "index logindex") && integer_of(field.json);
+    });
+    return found == body.fields().end() ? "" : found->path;
+}
+
+std::optional<std::int64_t> own_index_of(std::string_view entry) {
+    const std::string path = own_index_path(entry);
+    return path.empty() ? std::nullopt : integer_of(value_at(entry, path));
+}
 
 bool is_met(const Condition& condition, const Body& body) {
     const std::string_view json = body[condition.path];

@@ -8,6 +8,10 @@
 
 namespace squall::harness::dialect {
 
+/// Returns the path of the index that a log entry carries itself, or "".
+[[nodiscard]] std::string own_index_path(std::string_view entry);
+[[nodiscard]] std::optional<std::int64_t> own_index_of(std::string_view entry);
+
 [[nodiscard]] bool is_met(const Condition& condition, const Body& body);
 [[nodiscard]] std::optional<std::int64_t> value_of(const Number& number, const Body& body);
 

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <map>
+#include <tuple>
 #include <utility>
 
 #include <fmt/format.h>
@@ -124,6 +125,24 @@ struct Observer::Parts {
         return checks;
     }
 
+    /// Gives a response without a term its request, whose term then places it in reports.
+    void link_request(const std::shared_ptr<Message>& message) {
+        constexpr std::size_t open_requests_max = 1000;
+        if (!message->token) {
+            return;
+        }
+        if (message->kind == Kind::vote_request || is_leader_request(message->kind)) {
+            // Tokens mostly rise, so the lowest belongs to a request that was lost.
+            if (open_requests.size() == open_requests_max) {
+                open_requests.erase(open_requests.begin());
+            }
+            open_requests[{*message->token, message->from, message->to}] = message;
+        } else if (auto open = open_requests.extract({*message->token, message->to, message->from});
+                   open && message->term == 0) {
+            message->request = std::move(open.mapped());
+        }
+    }
+
     void follow_role(const Message& message) {
         Standing& standing = standings[message.from];
         if (message.term < standing.term || message.term == 0) {
@@ -148,6 +167,8 @@ struct Observer::Parts {
     DeferredRules rules;
     Members planned_members;
     std::map<NodeId, Standing> standings;
+    /// By token, sender and receiver.
+    std::map<std::tuple<std::uint64_t, NodeId, NodeId>, Decoded> open_requests;
     bool decodes;
     bool guesses;
     bool expects_read_rounds = false;
@@ -182,6 +203,7 @@ Decoded Observer::sent(NodeId from, NodeId to, std::string_view line, Time now) 
         parts_->rules.may_have_forwarded(from);
         return nullptr;
     }
+    parts_->link_request(message);
     parts_->rules.sent(message);
     parts_->follow_role(*message);
     return message;
@@ -269,8 +291,11 @@ void Observer::conclude(RunRecord& record) {
 
 void annotate(NodeMessage& logged, const Decoded& decoded) {
     logged.text = decoded ? decoded->text : nullptr;
-    if (!decoded || decoded->kind > Kind::snapshot_response ||
-        (decoded->term == 0 && !decoded->pre_vote)) {
+    if (!decoded || decoded->kind > Kind::snapshot_response) {
+        return;
+    }
+    const checker::rules::Term term = decoded->request ? decoded->request->term : decoded->term;
+    if (term == 0 && !decoded->pre_vote) {
         return;
     }
     static constexpr std::array names{"vote_request",
@@ -283,7 +308,7 @@ void annotate(NodeMessage& logged, const Decoded& decoded) {
                                       "snapshot_reply"};
     const Message& message = *decoded;
     logged.name = names.at(static_cast<std::size_t>(message.kind));
-    logged.term = message.term;
+    logged.term = term;
     logged.index =
         message.log ? message.log->index : message.index.value_or(message.commit.value_or(0));
     logged.origin = message.origin;

@@ -3,20 +3,13 @@
 #include <algorithm>
 #include <vector>
 
-#include "harness/systems/dialect/message_type.hpp"
+#include "harness/systems/dialect/decode.hpp"
 #include "history/assert.hpp"
 
 namespace squall::harness::dialect {
 namespace {
 
 constexpr std::size_t remembered_entries_max = 20'000;
-
-std::string index_path(const Body& entry) {
-    const auto found = std::ranges::find_if(entry.fields(), [](const Body::Field& field) {
-        return is_among(word_of(field.path), "index logindex") && integer_of(field.json);
-    });
-    return found == entry.fields().end() ? "" : found->path;
-}
 
 /// Decoding leaves out the dummy entries with which a list may begin.
 std::vector<std::string_view> last_children(std::string_view list, std::size_t count) {
@@ -40,7 +33,7 @@ void Placements::review(const Shape& shape, const Body& body, Message& message) 
     const std::vector<std::string_view> texts =
         last_children(body[shape.entries], message.entries.size());
     if (path_.empty()) {
-        path_ = index_path(Body(texts.front()));
+        path_ = own_index_path(texts.front());
     }
     const std::optional<Index> own = own_index(texts.front(), message.origin);
     const Index expected = position.index + 1;

@@ -74,22 +74,32 @@ std::string hidden_pre_vote(std::span<const Reading> readings) {
                : "";
 }
 
+std::string_view named_leader(const Body& body) {
+    const auto found = std::ranges::find_if(body.fields(), [](const Body::Field& field) {
+        return is_among(word_of(field.path), "leader leaderid");
+    });
+    return found == body.fields().end() ? "" : found->json;
+}
+
 /// A follower that passes appends on would look like a second leader. A former leader is no such
-/// follower: it may have adopted the term without stepping down.
+/// follower: it may have adopted the term without stepping down. Nor is a former candidate that
+/// names another leader than the one that it followed: a late vote may have promoted it.
 std::string relayed_append(std::span<const Reading> readings) {
-    std::set<std::pair<NodeId, Term>> following;
+    std::map<std::pair<NodeId, Term>, const Body*> following;
     std::set<NodeId> leaders;
     std::map<NodeId, std::set<Term>> campaigns;
     for (const auto& [shape, body, message] : undisturbed(readings)) {
         if (message.kind == Kind::vote_request && !message.pre_vote) {
             campaigns[message.from].insert(message.term);
         } else if (message.kind == Kind::append_request) {
-            if (leaders.insert(message.from).second &&
-                following.contains({message.from, message.term}) &&
-                !campaigns[message.from].contains(message.term)) {
+            const auto followed = following.find({message.from, message.term});
+            const std::set<Term>& own = campaigns[message.from];
+            if (leaders.insert(message.from).second && followed != following.end() &&
+                !own.contains(message.term) &&
+                (own.empty() || named_leader(*followed->second) == named_leader(*body))) {
                 return "a follower relays appends";
             }
-            following.emplace(message.to, message.term);
+            following.try_emplace({message.to, message.term}, body);
         }
     }
     return {};

@@ -191,6 +191,75 @@ TEST(Dialect, WithTheVariantEveryAppendMayRepeatTheEntryAtItsPosition) {
     EXPECT_EQ(talk.result(), "") << talk.reasons;
 }
 
+TEST(Dialect, TheIndicesOfEntriesShowWhetherASentDummyFollowsThePosition) {
+    for (const int first : {1, 2}) {
+        for (const bool bug : {false, true}) {
+            Talk talk;
+            talk.elect(1, 1, 0);
+            const auto send = [&](int previous, const std::string& entries, int commit) {
+                talk.say(1,
+                         2,
+                         fmt::format("'type':'append','term':1,'prev_index':{},'prev_term':{},"
+                                     "'commit':{},'entries':[{}]",
+                                     previous,
+                                     previous < first ? 0 : 1,
+                                     commit,
+                                     entries));
+                talk.say(2, 1, "'type':'append_ok','term':1,'success':true");
+            };
+            send(0, "{'term':0,'index':0,'cmd':null}," + indexed_entry(first, first), first - 1);
+            send(first - 1, indexed_entry(first, first), first - 1);
+            for (int index = first + 1; index < 20; ++index) {
+                send(index - 1, indexed_entry(index, index), index - 1);
+            }
+            send(19, "", bug ? 30 : 19);
+
+            EXPECT_EQ(talk.result(), bug ? "commit-quorum" : "") << talk.record.guessed_mapping;
+            EXPECT_EQ(talk.record.guessed_mapping.contains("prev_index - 1"), first == 2);
+        }
+    }
+}
+
+TEST(Dialect, AFormerCandidateThatNamesItselfAsLeaderRelaysNothing) {
+    for (const char* leader : {"n1", "n2"}) {
+        Talk talk;
+        talk.campaign(2, 1, 0).elect(1, 2, 0);
+        const auto append = [&](NodeId from, const char* named, int previous) {
+            talk.say(from,
+                     from + 1,
+                     fmt::format("'type':'append','term':2,'leader_id':'{}','prev_index':{},"
+                                 "'prev_term':{},'commit':0,'entries':[{{'term':2}}]",
+                                 named,
+                                 previous,
+                                 previous == 0 ? 0 : 2));
+            talk.say(from + 1, from, "'type':'append_ok','term':2,'success':true");
+        };
+        for (int previous = 0; previous < 8; ++previous) {
+            append(1, "n1", previous);
+            append(2, leader, previous);
+        }
+
+        EXPECT_THAT(talk.result(),
+                    HasSubstr(leader == std::string("n1") ? "not checked" : "one-leader"));
+    }
+}
+
+TEST(Dialect, AResponseWithoutATermIsLoggedWithThatOfItsRequest) {
+    Talk talk({.grant = "'type':'vote_res','in_reply_to':$K,'term':0,'granted':true"});
+    talk.open().say(
+        3, 2, "'type':'request_vote','msg_id':900,'term':5,'last_log_index':0,'last_log_term':0");
+
+    for (const int token : {901, 900}) {
+        const std::string line = fmt::format(
+            R"({{"body":{{"type":"vote_res","in_reply_to":{},"term":1,"granted":false}}}})", token);
+        NodeMessage logged;
+        annotate(logged, talk.observer.sent(2, 3, line, {}));
+
+        EXPECT_EQ(logged.name, token == 900 ? "vote_reply" : "");
+        EXPECT_EQ(logged.term, token == 900 ? 5U : 0U);
+    }
+}
+
 TEST(Dialect, EntriesMayCountFromZeroWhilePositionsAreLengths) {
     Talk talk;
     talk.elect(1, 1, 0);
