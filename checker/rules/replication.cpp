@@ -19,6 +19,20 @@ bool contradicts(const Entry& a, const Entry& b) {
     return a.term != b.term || (a.digest != 0 && b.digest != 0 && a.digest != b.digest);
 }
 
+/// Quotes abridge entries, so they seldom show this. It follows a semicolon, where the name of a
+/// failure group ends.
+std::string difference(const Entry& first, const Entry& second, Term leader_term) {
+    if (first.term == second.term) {
+        return "; their contents differ";
+    }
+    return fmt::format("; their terms are {} and {}{}",
+                       first.term,
+                       second.term,
+                       std::max(first.term, second.term) > leader_term
+                           ? ", so check whether the request shares memory with the log"
+                           : "");
+}
+
 }  // namespace
 
 std::optional<Term> Replication::Leadership::term_at(Index index) const {
@@ -104,9 +118,10 @@ bool Replication::record_entries(const Node& node,
             cluster_.report(
                 Rule::stable_entries,
                 node,
-                fmt::format("sent two different entries for index {} as leader of term {}",
+                fmt::format("sent two different entries for index {} as leader of term {}{}",
                             cluster_.own(index),
-                            request.term),
+                            request.term,
+                            difference(known.entry, entry, request.term)),
                 {claim, known.claim});
             break;
         }

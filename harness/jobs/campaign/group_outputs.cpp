@@ -26,9 +26,11 @@ std::vector<std::string> group_details(const FailureGroups& groups, const Failur
         settings.push_back(fmt::format("{}={}", name, fmt::join(values, "|")));
     }
     const FailureGroup::Example& example = group.example;
-    if (group.known.empty() && !group.quarantined() && !example.clues.empty()) {
+    if (group.known.empty() && !group.quarantined()) {
         constexpr std::size_t clues_max = 11;
         add("headline", example.headline);
+        // The clues refer to the terms and indices of the finding.
+        add("finding", example.clues.empty() ? "" : history::visible_line(example.reason));
         for (const std::string& line :
              std::span(example.clues).first(std::min(example.clues.size(), clues_max))) {
             lines.push_back(history::visible_line(line));

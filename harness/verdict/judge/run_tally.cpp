@@ -27,10 +27,12 @@ bool is_trace_invariant(const checker::Check& check) {
 }
 
 void merge_rules(std::vector<checker::RuleStatus>& rules,
-                 const std::vector<checker::RuleStatus>& more) {
-    // A run that recognized no message says little about what the other runs lacked.
-    const bool knows_more = std::ranges::count(more, "", &checker::RuleStatus::missing) >
-                            std::ranges::count(rules, "", &checker::RuleStatus::missing);
+                 const std::vector<checker::RuleStatus>& more,
+                 bool busiest) {
+    // A run that recognized no message, or sent few, says little about what the other runs lacked.
+    const auto checked = std::ranges::count(rules, "", &checker::RuleStatus::missing);
+    const bool knows_more = std::ranges::count(more, "", &checker::RuleStatus::missing) > checked ||
+                            (checked == 0 && busiest);
     for (const checker::RuleStatus& status : more) {
         const auto known = std::ranges::find(rules, status.rule, &checker::RuleStatus::rule);
         if (known == rules.end()) {
@@ -215,8 +217,9 @@ RunRank RunTally::add(const Results& results) {
     ok_operations += plan.audit && results.basis && !wrote ? 0 : results.operations.ok;
     ok_operations_min = std::min(ok_operations_min, results.operations.ok);
     if (results.basis) {
-        merge_rules(rules, results.basis->rules);
+        merge_rules(rules, results.basis->rules, results.operations.ok > ok_operations_max);
     }
+    ok_operations_max = std::max(ok_operations_max, results.operations.ok);
     if (policy.standard == Standard::search) {
         goals.add(results);
         for (const nemesis::PlannedFault& fault : plan.faults) {

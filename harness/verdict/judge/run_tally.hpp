@@ -82,6 +82,7 @@ struct RunTally {
     /// Classes without which a simulated search is too short. A slow host may finish only a few
     /// runs.
     std::vector<std::string> main_classes = {};
+    std::uint64_t ok_operations_max = 0;
 
     void require_coverage_of(const Plan& plan);
     RunRank add(const Results& results);

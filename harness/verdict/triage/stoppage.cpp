@@ -116,7 +116,10 @@ class StageFinder {
 
     /// Adds the latest request that arrived in good time, and the next message in return.
     [[nodiscard]] Stoppage with_round(Stoppage stoppage, const Messages& requests) const {
-        const Messages arrived = only(requests, has_arrived);
+        // A paused node cannot respond, so its requests show nothing.
+        const Messages arrived = only(requests, [this](const NodeMessage& request) {
+            return has_arrived(request) && is_active(request.to);
+        });
         if (arrived.empty()) {
             return stoppage;
         }
@@ -124,7 +127,8 @@ class StageFinder {
         stoppage.round = {request};
         stoppage.repeats = only(arrived, [request](const NodeMessage& other) {
                                return other.from == request->from && other.to == request->to &&
-                                      other.name == request->name && other.index == request->index;
+                                      other.name == request->name && other.term == request->term &&
+                                      other.index == request->index;
                            }).size();
         const std::string family = request->name.substr(0, request->name.find('_'));
         const Messages responses =

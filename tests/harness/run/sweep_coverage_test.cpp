@@ -79,6 +79,18 @@ TEST(SweepCoverage, AnotherRunOfAHostMaySupplyTraceEvents) {
     EXPECT_EQ(gap_of({silent, other}), "");
 }
 
+TEST(SweepCoverage, IfNoRunCheckedARuleTheBusiestOneSaysWhy) {
+    RunTally total;
+    Results results;
+    for (const auto& [ok, missing] : {std::pair(0U, "appends"), {9U, "a mapping"}, {1U, "votes"}}) {
+        results.operations.ok = ok;
+        results.basis.emplace().rules = {{"a", missing}};
+        total.add(results);
+    }
+
+    EXPECT_EQ(total.rules.at(0).missing, "a mapping");
+}
+
 TEST(SweepCoverage, ARuleCountsIfAnyRunCheckedIt) {
     RunTally total;
     Results results;
