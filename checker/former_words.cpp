@@ -59,6 +59,8 @@ struct Rewording {
 /// Phrases in the reasons of checks that differ from those of a release. Longer ones come first.
 constexpr std::array rewordings{
     Rewording{"sent appends or heartbeats as the leader", "became leader"},
+    Rewording{"it had neither received that entry nor won its term",
+              "it had neither received nor created that entry"},
     Rewording{"although it had used or accepted term", "although it had been in term"},
     Rewording{"(incarnation ", "(life "},
     Rewording{" stopped responding: in ", " ended by itself: in "},

@@ -29,7 +29,8 @@ std::string difference(const Entry& first, const Entry& second, Term leader_term
                        first.term,
                        second.term,
                        std::max(first.term, second.term) > leader_term
-                           ? ", so check whether the request shares memory with the log"
+                           ? ", so the request got an entry after its own term, perhaps through "
+                             "memory that it shares with the log"
                            : "");
 }
 
@@ -232,6 +233,11 @@ void Replication::require_support(const Node& node, Term term, Index commit, con
     const auto& matches = own->second.matches;
     const auto best =
         std::ranges::max_element(matches, {}, [](const auto& match) { return match.second.index; });
+    const Claim highest = best == matches.end() ? nullptr : best->second.claim;
+    // The latest acceptance has probably caused the commit, whatever it acknowledged.
+    const Claim& latest = node.process.last_response;
+    const bool adds = latest && latest->granted && latest != node.process.outdated_acceptance &&
+                      !(highest && highest->from == latest->from && highest->sent == latest->sent);
     cluster_.report(
         counted ? Rule::commit_own_term : Rule::commit_quorum,
         node,
@@ -239,9 +245,7 @@ void Replication::require_support(const Node& node, Term term, Index commit, con
                     cluster_.own(commit),
                     term,
                     counted ? "an entry of that term" : "that index"),
-        {claim,
-         best == matches.end() ? nullptr : best->second.claim,
-         node.process.outdated_acceptance});
+        {claim, highest, node.process.outdated_acceptance, adds ? latest : nullptr});
 }
 
 void Replication::commit_traced(Node& node, const TraceCommit& commit) {

@@ -118,7 +118,7 @@ void Voting::check_candidate_log(const Node& node, const Claim& request, LogId l
                            owed->entry.term),
                owed->claim);
     } else if (!cluster_.may_hold(node, last)) {
-        report(Rule::candidate_log, "it had neither received nor created that entry", {});
+        report(Rule::candidate_log, "it had neither received that entry nor won its term", {});
     }
 }
 

@@ -160,6 +160,19 @@ TEST(MessageRules, AnOldVoteHasTheTermOfItsRequest) {
     }
 }
 
+TEST(MessageRules, APrematureCommitQuotesTheLatestAcceptanceToo) {
+    Wire w;
+    w.begin();
+    w.now = milliseconds(5);
+    w.respond(w.append(1, 3, 1, {}));
+    w.now = milliseconds(6);
+    w.append(1, 2, 1, {1, 1}, {{1, 8}}, 2);
+
+    const std::vector<QuotedMessage> quotes = finding_of(w, "commit-quorum").messages;
+    EXPECT_EQ(std::ranges::count(quotes, 2U, &QuotedMessage::from), 1);
+    EXPECT_EQ(std::ranges::count(quotes, 3U, &QuotedMessage::from), 1);
+}
+
 TEST(MessageRules, AVoteRequestIsNotCalledAVote) {
     Wire w;
     w.ask(3, 1, 2);

@@ -143,7 +143,7 @@ class Inspector {
         add_assignments("log cut", crash.node, triage::last_cut(found.assignments));
     }
 
-    /// A start only reloads the log, so its assignments rank below those before it.
+    /// A start only reloads the durable state, so its assignments rank below those before it.
     static void merge_earlier_life(const Inspection& ended, Inspection& found) {
         const auto after_start = [](const Inspection& life) {
             return std::ranges::find_if(life.assignments, [&life](const triage::Assignment& each) {
@@ -166,7 +166,8 @@ class Inspector {
                 add_assignments("unsaved", state.node, std::move(lost));
                 return;
             }
-            if (std::ranges::count(state.variables, "log") > 0) {
+            if (std::ranges::contains(state.variables, "log") ||
+                std::ranges::contains(state.variables, "vote")) {
                 merge_earlier_life(ended, found);
             }
         }

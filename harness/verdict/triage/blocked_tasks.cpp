@@ -29,6 +29,15 @@ std::string wait_words(const Task& task) {
                : state;
 }
 
+/// Go runs deferred calls before it reports a panic, so one that blocks hides the panic.
+void add_hidden_panic(const Task& task, Blockage& blockage) {
+    const auto panic = std::ranges::find(task.stack, "panic", &Frame::function);
+    if (panic != task.stack.end()) {
+        blockage.lines.push_back("  in a deferred call after a panic at " +
+                                 innermost_line(Stack(panic, task.stack.end())));
+    }
+}
+
 /// Follows the holders of locks from a waiting task. The chain ends in a cycle, at a task that
 /// waits for something else, or at one that has ended.
 Blockage follow_holders(std::span<const Task> tasks, const Task& first) {
@@ -50,6 +59,7 @@ Blockage follow_holders(std::span<const Task> tasks, const Task& first) {
         if (!waiter.locked_at.empty()) {
             blockage.lines.push_back("  which was taken at " + innermost_line(waiter.locked_at));
         }
+        add_hidden_panic(waiter, blockage);
     };
     if (next != nullptr && next->awaits_lock) {
         chain.erase(chain.begin(), std::ranges::find(chain, next));
@@ -66,6 +76,7 @@ Blockage follow_holders(std::span<const Task> tasks, const Task& first) {
             fmt::format("waits at {} while it holds a lock", innermost_place(next->stack));
         blockage.lines.push_back(fmt::format(
             "the holder of a lock waits{} at {}", wait_words(*next), innermost_line(next->stack)));
+        add_hidden_panic(*next, blockage);
         add_wait(last);
     } else {
         blockage.summary =

@@ -92,7 +92,7 @@ std::optional<Clue> last_snapshot(const Suspicion& suspicion, Time origin, const
             latest =
                 change_at(at,
                           suspicion.node,
-                          fmt::format("took a snapshot after applying index {}", snapshot->index));
+                          fmt::format("began a snapshot after applying index {}", snapshot->index));
         }
     }
     return latest;

@@ -87,7 +87,9 @@ class StageFinder {
             return latest == nullptr ? std::nullopt : frequent_exchange(latest->from, blamed);
         }
         if (terms.size() >= several) {
-            return changing_leaders(terms);
+            const bool one_leader = std::ranges::all_of(
+                led, [latest](const NodeMessage* each) { return each->from == latest->from; });
+            return one_leader ? repeated_elections(latest->from, terms) : changing_leaders(terms);
         }
         if (latest == nullptr ||
             latest->sent + 2 * results_.plan.timing.election_max < period_.to) {
@@ -188,6 +190,27 @@ class StageFinder {
                           }));
     }
 
+    /// A follower that hears nothing from its leader starts the next election.
+    [[nodiscard]] Stoppage repeated_elections(NodeId leader,
+                                              const std::set<std::uint64_t>& terms) const {
+        Stoppage stoppage = changing_leaders(terms);
+        stoppage.sentence = fmt::format("n{} leads one term after another", leader);
+        for (const NodeId follower : nemesis::others(period_.active, {leader})) {
+            const Messages sent = between(leader, follower);
+            if (only(sent, is_from_leader).empty() && !has_unrecognized(sent) &&
+                !changes_members(results_.plan)) {
+                stoppage.sentence += fmt::format(", but sends n{} no append", follower);
+                stoppage.suspects = {leader};
+                stoppage.state = {leader, {"role", "next_index"}};
+                const Messages appends = only(during_, is_from_leader);
+                stoppage.round = {appends.back()};
+                stoppage.repeats = 1;
+                break;
+            }
+        }
+        return stoppage;
+    }
+
     /// Returns the latest candidate that has the votes of a majority, and has not used them.
     [[nodiscard]] std::optional<Stoppage> unused_majority() const {
         std::map<std::pair<std::uint64_t, NodeId>, std::set<NodeId>> voters;
@@ -236,10 +259,10 @@ class StageFinder {
         }
         const Messages requests = named(later, "vote_request");
         if (requests.empty()) {
-            return Stoppage{
-                "no node campaigns or sends appends",
-                fmt::format("neither was sent after {:.1f} s", history::to_seconds(since)),
-                period_.active};
+            return Stoppage{"no node campaigns or sends appends",
+                            fmt::format("neither was sent from {:.3f} s to the end of that time",
+                                        history::to_seconds(since)),
+                            period_.active};
         }
         const NodeId node = requests.back()->from;
         const Messages own =

@@ -31,6 +31,7 @@ BUGS = {
                                    '\tif bug == "term" { rf.Term = 0 }\n\trf.committed, rf.commit =',
     "\tif index > rf.First {": '\tif bug == "fatal" { log.Fatal("no room") } // EXITS\n'
                                '\tif bug == "cuts" { rf.Log = rf.Log[:0] } // CUTS\n'
+                               '\tif bug == "hides" { defer rf.GetState(); panic("hidden") } // PANICS\n'
                                '\tif bug == "twice" { rf.GetState() }\n\tif index > rf.First {',
     "\tif rf.resetTimer(); !rf.holds(": '\tif bug == "rejects" {\n\t\trf.resetTimer()\n'
                                         "\t\trf.commit = -1 // LOWERS\n\t\treturn // REJECTS\n\t}\n"
@@ -197,6 +198,7 @@ class Bugs(Case):
         for text in output, self.read("report.md"), self.read("report.html"):
             self.assertIn("- message // HOLDS", text)
         self.assertIn("a lock that the same task holds", self.sim("twice"))
+        self.assertIn(f"in a deferred call after a panic at {self.place('// PANICS')}", self.sim("hides"))
 
     def test_an_exit_and_a_wrong_delivery_have_their_lines(self):
         self.assertRegex(self.sim("fatal"), rf"stack +{self.place('// EXITS')}")

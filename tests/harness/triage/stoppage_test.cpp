@@ -74,7 +74,23 @@ TEST_F(Rounds, ShowWhereAnElectionStops) {
               "n1 requests votes, but no leader emerges");
     EXPECT_EQ(stage([&](auto number) { campaign(number, true); }),
               "n1 receives the votes of a majority, but sends no append");
-    EXPECT_EQ(stage([&](auto number) { append(2, 7, true, number); }), "the leader keeps changing");
+    EXPECT_EQ(stage([&](auto number) { append(2, 7, true, number); }),
+              "n1 leads one term after another, but sends n3 no append");
+    EXPECT_EQ(stage([&](auto number) { append(number % 2 == 0 ? 2 : 3, 7, true, number); }),
+              "n1 leads one term after another");
+    EXPECT_EQ(stage([&](auto number) {
+                  send(number % 2 == 0 ? 1 : 2, 3, "append_request", {.term = number});
+              }),
+              "the leader keeps changing");
+}
+
+TEST_F(Rounds, CountOnlyRequestsOfOneTermAsRepeats) {
+    for (const bool one_term : {false, true}) {
+        stage([&](auto number) { campaign(one_term ? 5 : number, false); });
+
+        const auto found = stoppage_of(results_, {.name = "progress"}, events_, {{}, messages_});
+        EXPECT_EQ(found.value_or(Stoppage{}).repeats, one_term ? 50U : 1U);
+    }
 }
 
 TEST_F(Rounds, ClaimNoSilenceAfterDecodingHasEnded) {

@@ -44,7 +44,7 @@ checker::Check unused_data_check() {
         .detector = "coverage",
         .idle = true,
         .details = {"no node was killed, because the program never wrote to $SQUALL_DATA_DIR; "
-                    "durability is not tested; --faults all kills nodes anyway"}};
+                    "recovery from a crash is not tested; --faults all kills nodes anyway"}};
 }
 
 void take_backup(const std::string& directory) {
