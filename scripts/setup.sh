@@ -212,7 +212,7 @@ build_locked() {
     tee "$log" | show_progress "$preset"
   if [ "${PIPESTATUS[0]}" -ne 0 ]; then
     # Ninja misses the headers of an upgraded package, because they keep their dates, but clang does not.
-    if grep -q 'please rebuild precompiled header' "$log" && [ -z "${rebuilds_header:-}" ]; then
+    if grep -q 'please rebuild precompiled' "$log" && [ -z "${rebuilds_header:-}" ]; then
       echo "squall: system headers have changed, so the tests are compiled again" >&2
       find "$directory" -name '*.pch' -delete
       rebuilds_header=yes build_locked "$preset" "${setting[@]}" "$@"

@@ -59,7 +59,7 @@ class Setup(unittest.TestCase):
     def test_an_outdated_precompiled_header_is_rebuilt_once(self):
         header = self.root / "build/release/tests.pch"
         header.parent.mkdir(parents=True)
-        refuse = "{ echo note: please rebuild precompiled header; exit 1; }"
+        refuse = "{ echo note: please rebuild precompiled file; exit 1; }"
         for condition, code in ((f"[ ! -e {header} ]", 0), ("false", 3)):
             header.touch()
             (self.calls.parent / "tools/cmake").write_text(
