@@ -47,8 +47,8 @@ void state_as_observed(const Cluster& cluster,
         const Message& grant = first.kind == Kind::vote_response ? first : second;
         const bool campaigns = own.kind == Kind::vote_request;
         finding.reason = fmt::format(
-            "One vote per term (§5.2): n{} {} in term {}, which needs its own vote, but "
-            "it also voted for n{} in that term",
+            "One vote per term (§5.2): n{} {} in term {}, and also voted for n{} in that term; a "
+            "candidate must vote for itself",
             finding.node,
             campaigns ? "requested votes" : "sent appends or heartbeats",
             own.term,

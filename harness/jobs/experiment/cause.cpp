@@ -112,11 +112,11 @@ void add_clues(const checker::Check& stated,
         // A response need not state the term of its request, so the finding names that.
         results.clues.push_back(
             {.label = "old vote",
-             .lines = {material.names.in(
-                 fmt::format("{:.3f} s: n{} received a vote of n{} that cannot count for this term",
-                             history::to_seconds(vote->received),
-                             vote->to,
-                             vote->from))}});
+             .lines = {material.names.in(fmt::format("{:.3f} s: n{} received a vote of n{} that "
+                                                     "was for an earlier term, or arrived twice",
+                                                     history::to_seconds(vote->received),
+                                                     vote->to,
+                                                     vote->from))}});
     }
     if ((stated.rule == "commit-quorum" || stated.rule == "election-quorum") &&
         results.plan.nodes % 2 == 0 && !changes_members(results.plan)) {

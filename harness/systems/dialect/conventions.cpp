@@ -199,20 +199,28 @@ class Guesser {
                term == read(append, &Shape::log_term) && term < read(first, &Shape::term);
     }
 
-    /// Whether an entry with a term carries this index, so that no dummy entry can have it.
-    [[nodiscard]] bool has_entry_at(const Samples& appends, std::int64_t index) const {
+    /// Whether the indices that entries carry show that the dummy entry is at this position, and
+    /// not after it. They do not if a later position is a length, which equals the next entry's
+    /// index.
+    [[nodiscard]] bool names_dummy(const Samples& appends, std::int64_t position) const {
+        bool successor = false;
         for (const Sample* append : appends) {
             const Shape& fields = shape(*append);
+            const auto stated = value_of(fields.log_index, append->body);
             Children each(append->body[fields.entries]);
-            // It is the first entry, or follows the dummy.
+            // Only the first entry with a term matters, which may follow the dummy.
             for (int left = 2; left > 0 && each.next(); --left) {
-                if (integer_of(value_at(each.json(), fields.entry_term)) > 0 &&
-                    own_index_of(each.json()) == index) {
-                    return true;
+                if (integer_of(value_at(each.json(), fields.entry_term)) > 0) {
+                    const auto own = own_index_of(each.json());
+                    if (own && own == stated) {
+                        return false;
+                    }
+                    successor = successor || own == position + 1;
+                    break;
                 }
             }
         }
-        return false;
+        return successor;
     }
 
     /// The position without a term is the one before the first entry.
@@ -228,7 +236,7 @@ class Guesser {
             } else if (has_term ? index.value_or(0) == 0 : index.has_value()) {
                 const std::string_view first = value_at(append->body[shape(*append).entries], "0");
                 const bool dummy = integer_of(value_at(first, shape(*append).entry_term)) == 0;
-                const bool follows = dummy && !has_entry_at(appends, index.value_or(0) + 1);
+                const bool follows = dummy && !names_dummy(appends, index.value_or(0));
                 origin_ = has_term ? -1 : index.value_or(0) + (follows ? 1 : 0);
                 break;
             }

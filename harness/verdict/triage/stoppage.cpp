@@ -202,7 +202,10 @@ class StageFinder {
                 stoppage.sentence += fmt::format(", but sends n{} no append", follower);
                 stoppage.suspects = {leader};
                 stoppage.state = {leader, {"role", "next_index"}};
-                const Messages appends = only(during_, is_from_leader);
+                const Messages appends = only(during_, [leader](const NodeMessage& message) {
+                    return message.from == leader && is_from_leader(message);
+                });
+                SQUALL_ASSERT(!appends.empty());
                 stoppage.round = {appends.back()};
                 stoppage.repeats = 1;
                 break;
@@ -259,10 +262,11 @@ class StageFinder {
         }
         const Messages requests = named(later, "vote_request");
         if (requests.empty()) {
-            return Stoppage{"no node campaigns or sends appends",
-                            fmt::format("neither was sent from {:.3f} s to the end of that time",
-                                        history::to_seconds(since)),
-                            period_.active};
+            return Stoppage{
+                "no node campaigns or sends appends",
+                fmt::format("neither was sent after {:.3f} s, until the end of that time",
+                            history::to_seconds(since)),
+                period_.active};
         }
         const NodeId node = requests.back()->from;
         const Messages own =

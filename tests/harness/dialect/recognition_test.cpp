@@ -192,7 +192,8 @@ TEST(Dialect, WithTheVariantEveryAppendMayRepeatTheEntryAtItsPosition) {
 }
 
 TEST(Dialect, TheIndicesOfEntriesShowWhetherASentDummyFollowsThePosition) {
-    for (const int first : {1, 2}) {
+    // With a lag, positions are lengths that include the dummy.
+    for (const auto& [first, lag] : {std::pair(1, 0), {2, 0}, {2, 1}}) {
         for (const bool bug : {false, true}) {
             Talk talk;
             talk.elect(1, 1, 0);
@@ -207,10 +208,12 @@ TEST(Dialect, TheIndicesOfEntriesShowWhetherASentDummyFollowsThePosition) {
                                      entries));
                 talk.say(2, 1, "'type':'append_ok','term':1,'success':true");
             };
-            send(0, "{'term':0,'index':0,'cmd':null}," + indexed_entry(first, first), first - 1);
-            send(first - 1, indexed_entry(first, first), first - 1);
+            send(0,
+                 "{'term':0,'index':0,'cmd':null}," + indexed_entry(first, first - lag),
+                 first - 1);
+            send(first - 1, indexed_entry(first, first - lag), first - 1);
             for (int index = first + 1; index < 20; ++index) {
-                send(index - 1, indexed_entry(index, index), index - 1);
+                send(index - 1, indexed_entry(index, index - lag), index - 1);
             }
             send(19, "", bug ? 30 : 19);
 
