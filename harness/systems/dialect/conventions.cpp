@@ -49,6 +49,16 @@ bool is_no_op(const Body& entry) {
            std::ranges::none_of(entry.fields(), has_content);
 }
 
+/// Returns the index that an append's first entry carries, not counting a dummy entry.
+std::optional<std::int64_t> first_own_index(const Shape& append, const Body& body) {
+    for (Children each(body[append.entries]); each.next();) {
+        if (integer_of(value_at(each.json(), append.entry_term)) != 0) {
+            return own_index_of(each.json());
+        }
+    }
+    return std::nullopt;
+}
+
 class Guesser {
   public:
     Guesser(std::span<const MessageType> types, std::span<const Sample> samples)
@@ -205,20 +215,11 @@ class Guesser {
     [[nodiscard]] bool names_dummy(const Samples& appends, std::int64_t position) const {
         bool successor = false;
         for (const Sample* append : appends) {
-            const Shape& fields = shape(*append);
-            const auto stated = value_of(fields.log_index, append->body);
-            Children each(append->body[fields.entries]);
-            // Only the first entry with a term matters, which may follow the dummy.
-            for (int left = 2; left > 0 && each.next(); --left) {
-                if (integer_of(value_at(each.json(), fields.entry_term)) > 0) {
-                    const auto own = own_index_of(each.json());
-                    if (own && own == stated) {
-                        return false;
-                    }
-                    successor = successor || own == position + 1;
-                    break;
-                }
+            const auto own = first_own_index(shape(*append), append->body);
+            if (own && own == value_of(shape(*append).log_index, append->body)) {
+                return false;
             }
+            successor = successor || own == position + 1;
         }
         return successor;
     }

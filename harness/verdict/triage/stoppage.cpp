@@ -86,7 +86,7 @@ class StageFinder {
         if (disturbed_) {
             return latest == nullptr ? std::nullopt : frequent_exchange(latest->from, blamed);
         }
-        if (terms.size() >= several) {
+        if (latest != nullptr && terms.size() >= several) {
             const bool one_leader = std::ranges::all_of(
                 led, [latest](const NodeMessage* each) { return each->from == latest->from; });
             return one_leader ? repeated_elections(latest->from, terms) : changing_leaders(terms);
