@@ -336,7 +336,9 @@ time_limit = "8m"
     EXPECT_TRUE(outcome.output.contains("INVALID  process/other")) << outcome.output;
     EXPECT_LT(outcome.output.find("INVALID  process/stale"),
               outcome.output.find("INVALID  process/other"));
-    EXPECT_FALSE(outcome.output.contains("shrinking the failure")) << outcome.output;
+    // The group is still shrunk, once no kind is waiting.
+    EXPECT_TRUE(outcome.output.contains("SHRUNK   process/other")) << outcome.output;
+    EXPECT_FALSE(outcome.output.contains("SHRUNK   process/stale")) << outcome.output;
 }
 
 TEST_F(SuiteCommand, SaysThatItShortensRunsToFitTheBudget) {
