@@ -241,10 +241,14 @@ void Replication::require_support(const Node& node, Term term, Index commit, con
     cluster_.report(
         counted ? Rule::commit_own_term : Rule::commit_quorum,
         node,
-        fmt::format("committed index {} in term {}, although no quorum had acknowledged {}",
+        fmt::format("committed index {} in term {}, although no quorum had acknowledged {}{}",
                     cluster_.own(commit),
                     term,
-                    counted ? "an entry of that term" : "that index"),
+                    counted ? "an entry of that term" : "that index",
+                    // A field that the mapping leaves out may claim more.
+                    !counted && highest && !highest->index
+                        ? "; a response acknowledges only the entries of its request"
+                        : ""),
         {claim, highest, node.process.outdated_acceptance, adds ? latest : nullptr});
 }
 

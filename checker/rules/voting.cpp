@@ -313,7 +313,7 @@ void Voting::leads(Node& node, Term term, const Claim& claim) {
                         claim ? "sent appends or heartbeats as the leader" : "became leader",
                         term,
                         outdated && outdated->term != 0 && outdated->term < term
-                            ? fmt::format("; the quoted vote of n{} was for term {}",
+                            ? fmt::format("; it had received a vote of n{} for term {}",
                                           cluster_.name(outdated->from),
                                           outdated->term)
                             : ""),

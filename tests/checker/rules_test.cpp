@@ -155,7 +155,7 @@ TEST(MessageRules, AnOldVoteHasTheTermOfItsRequest) {
                 .token = request.token});
         w.append(1, 2, 3, {1, 1});
 
-        EXPECT_TRUE(finding_of(w, "election-quorum").reason.ends_with("vote of n3 was for term 2"))
+        EXPECT_TRUE(finding_of(w, "election-quorum").reason.ends_with("vote of n3 for term 2"))
             << stated;
     }
 }

@@ -110,13 +110,13 @@ void add_clues(const checker::Check& stated,
     if (const NodeMessage* vote = triage::quoted_response(stated, material.messages);
         vote != nullptr && stated.rule == "election-quorum") {
         // A response need not state the term of its request, so the finding names that.
-        results.clues.push_back(
-            {.label = "old vote",
-             .lines = {material.names.in(fmt::format("{:.3f} s: n{} received a vote of n{} that "
-                                                     "was for an earlier term, or arrived twice",
-                                                     history::to_seconds(vote->received),
-                                                     vote->to,
-                                                     vote->from))}});
+        results.clues.push_back({.label = "old vote",
+                                 .lines = {material.names.in(fmt::format(
+                                     "{:.3f} s: n{} received a vote of n{} that "
+                                     "was repeated, or older than the term of its appends",
+                                     history::to_seconds(vote->received),
+                                     vote->to,
+                                     vote->from))}});
     }
     if ((stated.rule == "commit-quorum" || stated.rule == "election-quorum") &&
         results.plan.nodes % 2 == 0 && !changes_members(results.plan)) {
