@@ -1,7 +1,9 @@
 #include "checker/rules/cluster.hpp"
 
+#include <algorithm>
 #include <iterator>
 #include <limits>
+#include <tuple>
 
 #include <fmt/format.h>
 
@@ -57,6 +59,24 @@ void state_as_observed(const Cluster& cluster,
             campaigns ? "{} requested votes and voted for another node in one term"
                       : "{} sent appends or heartbeats and voted for another node in one term";
     }
+}
+
+/// Returns the request that the message acknowledges, or null if there is not exactly one.
+Claim request_of(const Message& message, const Cluster& cluster) {
+    const auto responder = cluster.nodes.find(message.from);
+    if (message.request || !message.granted || !is_follower_response(message.kind) ||
+        responder == cluster.nodes.end()) {
+        return message.request;
+    }
+    const Requests& requests = responder->second.process.requests;
+    // Some Rafts answer a heartbeat with an append response.
+    const Request* request =
+        requests.fits_heartbeat(message) ? nullptr : requests.pair(message).request;
+    // After a restart, the responder knows only later requests.
+    return request != nullptr && request->first == request->latest &&
+                   request->first->sent <= message.sent
+               ? request->first
+               : nullptr;
 }
 
 }  // namespace
@@ -144,8 +164,14 @@ std::vector<QuotedMessage> Cluster::quote(const std::vector<Claim>& claims) cons
     std::vector<QuotedMessage> quotes;
     std::vector<Claim> all = claims;
     for (const Claim& claim : claims) {
-        if (claim && std::ranges::count(all, claim->request) == 0) {
-            all.push_back(claim->request);
+        const Claim request = claim ? request_of(*claim, *this) : nullptr;
+        // A rule may have kept its own copy of the request.
+        if (request && std::ranges::none_of(all, [&request](const Claim& other) {
+                return other &&
+                       std::tie(other->from, other->to, other->sent, other->token) ==
+                           std::tie(request->from, request->to, request->sent, request->token);
+            })) {
+            all.push_back(request);
         }
     }
     for (const Claim& claim : all) {

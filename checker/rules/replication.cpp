@@ -237,7 +237,8 @@ void Replication::require_support(const Node& node, Term term, Index commit, con
     // The latest acceptance has probably caused the commit, whatever it acknowledged.
     const Claim& latest = node.process.last_response;
     const bool adds = latest && latest->granted && latest != node.process.outdated_acceptance &&
-                      !(highest && highest->from == latest->from && highest->sent == latest->sent);
+                      !(highest && highest->from == latest->from && highest->sent == latest->sent &&
+                        highest->token == latest->token);
     cluster_.report(
         counted ? Rule::commit_own_term : Rule::commit_quorum,
         node,

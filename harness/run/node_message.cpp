@@ -170,6 +170,7 @@ class Scan {
                : name == "index"    ? number(message_.index, any)
                : name == "entries"  ? number(message_.entries, any)
                : name == "commit"   ? number(message_.commit.emplace(), any)
+               : name == "token"    ? number(message_.token.emplace(), any)
                : name == "agreed"   ? flag(message_.agreed)
                : name == "pre_vote" ? flag(message_.pre_vote)
                : name == "copy"     ? flag(message_.copy)
@@ -210,6 +211,9 @@ NodeMessage message_from(std::string_view line) {
     message.entries = integer<std::uint64_t>(json, "entries");
     if (json.contains("commit")) {
         message.commit = integer<std::uint64_t>(json, "commit");
+    }
+    if (json.contains("token")) {
+        message.token = integer<std::uint64_t>(json, "token");
     }
     if (json.contains("body")) {
         message.text = std::make_shared<const std::string>(json.at("body").get<std::string>());
@@ -261,6 +265,7 @@ std::string to_line(const NodeMessage& message, bool first, bool with_text) {
     put_if(message.origin != 0, R"(,"origin":)", message.origin);
     put_if(message.entries != 0, R"(,"entries":)", message.entries);
     put_if(message.commit.has_value(), R"(,"commit":)", message.commit.value_or(0));
+    put_if(message.token.has_value(), R"(,"token":)", message.token.value_or(0));
     put_if(message.agreed, R"(,"agreed":true)");
     put_if(message.pre_vote, R"(,"pre_vote":true)");
     put_if(message.copy, R"(,"copy":true)");

@@ -19,7 +19,7 @@ enum class Fate : std::uint8_t {
     arrived,
     cut,        ///< By a cut link, when it was sent or while it was under way.
     dropped,    ///< By a fault on the link.
-    nobody,     ///< It came to a node that was down.
+    nobody,     ///< It came to a node that was down, or that crashed before reading it.
     under_way,  ///< When the run ended.
 };
 
@@ -48,6 +48,8 @@ struct NodeMessage {
     std::int64_t origin = 0;  ///< The program's own number for an index is higher by this.
     std::optional<std::uint64_t> commit{};      ///< The commit index that a leader states.
     std::shared_ptr<const std::string> text{};  ///< The abridged original; may be null.
+    /// A request and its response have the same. It need not be unique.
+    std::optional<std::uint64_t> token{};
 
     /// Whether it is between nodes of another Raft, so that only its name is known.
     [[nodiscard]] bool opaque() const { return client < 0 && term == 0 && !pre_vote; }

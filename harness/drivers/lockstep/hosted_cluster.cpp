@@ -166,6 +166,7 @@ bool HostedCluster::advance_once(Member& owner) {
 void HostedCluster::step(Member& owner) {
     HostedNode& node = owner.node;
     unsent_.push_back({node.id(), node.incarnation(), node.name(), now_, node.begin_step(now_)});
+    owner.step_began = now_;
     owner.in_host = true;
     if (session_.unbatched) {
         round_trip();
@@ -254,6 +255,7 @@ void HostedCluster::exited(Member& owner, CaughtPanic&& end) {
     // A node may refuse to start on damaged files. A program takes many steps for that.
     const HostedNode& node = owner.node;
     const bool excused = node.disk().rotten() && (node.in_first_step() || session_.offer.emulated);
+    messages_.mark_unread(node.id(), owner.step_began);
     crashed(owner,
             excused           ? std::string(history::refused_to_start)
             : end.how.empty() ? "a panic in " + session_.transcript.place(node.id())
@@ -367,6 +369,7 @@ void HostedCluster::host_failed(NodeId id, const HostFailure& failure) {
             .details = stack_lines(failure.stack),
             .node = id};
     } else if (failure.crash && id != 0) {
+        messages_.mark_unread(id, member(id).step_began);
         crashed(member(id), words, std::move(errors));
     } else {
         violation_ = {.name = "protocol",

@@ -60,6 +60,7 @@ class HostedCluster : public sim::VirtualWorld {
             : node(plan, id, traces_roles, reorders_syncs) {}
 
         HostedNode node;
+        Time step_began{};          ///< Its latest step has read what had arrived by then.
         bool in_host = false;       ///< The host has started this life.
         bool timers_late = false;   ///< As last told to the rules.
         std::uint64_t traced = 0;   ///< Events of this life that the rules have seen.

@@ -79,6 +79,9 @@ void add_stoppage(const triage::Stoppage& stoppage, Results& results) {
                         names.name(message->to),
                         message->text ? *message->text : report::message_label(*message)));
     }
+    if (stoppage.round.size() == 2 && !stoppage.is_paired) {
+        round.lines.emplace_back("this response may belong to another request");
+    }
     if (!round.lines.empty()) {
         round.label = stoppage.repeats > 1 ? round.label : "example";
         results.clues.push_back(std::move(round));

@@ -40,9 +40,8 @@ struct Inspection {
     std::vector<std::pair<std::string, Stack>> receivers;  ///< With the responding peer.
     std::vector<Task> tasks;
     std::vector<triage::Assignment> assignments;
-    Time started{};             ///< The first step of this incarnation.
-    Time latest = Time::max();  ///< When its last step began.
-    std::string crash;          ///< Every text that may have the stack of its end.
+    Time started{};     ///< The first step of this incarnation.
+    std::string crash;  ///< Every text that may have the stack of its end.
 };
 
 std::string text_in(const nlohmann::json& object, const char* field) {
@@ -122,7 +121,6 @@ class Inspector {
                 read_inspected(line, step.times, found);
             }
             found.started = step.times.empty() ? Time{} : step.times.front();
-            found.latest = step.times.empty() ? Time::max() : step.times.back();
             found.crash.insert(0, step.errors + "\n");
         } catch (const Failure&) {
             // The finding stands without its stacks.
@@ -130,10 +128,9 @@ class Inspector {
         return found;
     }
 
-    void add_crash(const checker::Check& crash, const report::Material& material) {
+    void add_crash(const checker::Check& crash) {
         // A crash is the node's last step, because it is never started again.
         const Inspection found = inspect(crash.node, Time::max());
-        omit_unread(crash, material, found.latest);
         add_stack(results_, first_stack(found.crash));
         add_assignments(
             "state",
@@ -295,29 +292,6 @@ class Inspector {
     }
 
   private:
-    /// Chooses the clues again without the messages that arrived during the node's last step.
-    void omit_unread(const checker::Check& crash,
-                     const report::Material& material,
-                     Time last_step) {
-        const auto is_unread = [&](const NodeMessage& message) {
-            return message.to == crash.node && message.received > last_step;
-        };
-        const auto moment = report::moment_of(crash, material, results_.monotonic_origin);
-        if (!moment || std::ranges::none_of(results_.clues, [last_step](const Clue& clue) {
-                return clue.at > last_step;
-            })) {
-            return;
-        }
-        std::vector<NodeMessage> read(material.messages.begin(), material.messages.end());
-        std::erase_if(read, is_unread);
-        std::erase_if(results_.clues, [](const Clue& clue) { return clue.label == "before"; });
-        for (Clue& clue : triage::last_changes(
-                 results_, crash, *moment, material.events, {material.traces, read})) {
-            clue.lines.front() = NodeNames(results_.plan).in(std::move(clue.lines.front()));
-            results_.clues.push_back(std::move(clue));
-        }
-    }
-
     [[nodiscard]] std::string line_of(NodeId node, triage::Assignment& assignment) const {
         add_source_lines(results_.plan, std::array{&assignment.stack});
         return triage::assignment_line(NodeNames(results_.plan).name(node), assignment);
@@ -394,8 +368,7 @@ void inspect_simulated(Results& results,
     Inspector inspector(results, transcript);
     std::vector<checker::QuotedMessage> quotes = check->messages;
     if (check->name == "no-crash" && !checker::is_hang(check->reason)) {
-        inspector.add_crash(
-            *check, {.events = events, .traces = nodes.records, .messages = nodes.messages});
+        inspector.add_crash(*check);
     } else if (is_outage(*check)) {
         const auto stoppage = triage::stoppage_of(results, *check, events, nodes);
         const std::vector<NodeId> suspects = nodes_to_inspect(results, *check, stoppage);

@@ -291,6 +291,7 @@ void Observer::conclude(RunRecord& record) {
 
 void annotate(NodeMessage& logged, const Decoded& decoded) {
     logged.text = decoded ? decoded->text : nullptr;
+    logged.token = decoded ? decoded->token : std::nullopt;
     if (!decoded || decoded->kind > Kind::snapshot_response) {
         return;
     }

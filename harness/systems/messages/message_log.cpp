@@ -17,25 +17,28 @@ void describe(const raft::Message& said, NodeMessage& message) {
         Overloaded{[&](const raft::VoteRequest& vote) {
                        message.index = vote.last.index;
                        message.pre_vote = vote.pre_vote;
+                       message.token = vote.term;
                    },
                    [&](const raft::VoteReply& vote) {
-                       message.term = vote.request_term;
+                       message.token = message.term = vote.request_term;
                        message.agreed = vote.granted;
                        message.pre_vote = vote.pre_vote;
                    },
                    [&](const raft::AppendRequest& append) {
-                       message.index = append.previous.index;
+                       message.token = message.index = append.previous.index;
                        message.entries = append.entries.size();
                        message.commit = append.commit;
                    },
                    [&](const raft::AppendReply& append) {
                        message.index = append.success ? append.match : append.previous;
                        message.agreed = append.success;
+                       message.token = append.previous;
                    },
                    [&](const raft::Heartbeat& heartbeat) {
                        message.commit = message.index = heartbeat.commit;
+                       message.token = heartbeat.round;
                    },
-                   [](const raft::HeartbeatReply&) {},
+                   [&](const raft::HeartbeatReply& reply) { message.token = reply.round; },
                    [&](const raft::SnapshotChunk& chunk) { message.index = chunk.last.index; },
                    [&](const raft::SnapshotReply& reply) {
                        message.index = reply.last.index;
@@ -138,6 +141,14 @@ void MessageLog::ended(history::Time now, Id id, Fate fate) {
     NodeMessage& message = messages_[(id - 1) % messages_max];
     message.received = now;
     message.fate = fate;
+}
+
+void MessageLog::mark_unread(history::NodeId node, history::Time last_read) {
+    for (NodeMessage& message : messages_) {
+        if (message.to == node && message.fate == Fate::arrived && message.received > last_read) {
+            message.fate = Fate::nobody;
+        }
+    }
 }
 
 std::vector<NodeMessage> MessageLog::take() {

@@ -32,6 +32,9 @@ class MessageLog {
 
     void ended(history::Time now, Id id, Fate fate);
 
+    /// The node has crashed, and never read the messages that arrived after that time.
+    void mark_unread(history::NodeId node, history::Time last_read);
+
     [[nodiscard]] std::vector<NodeMessage> take();
 
   private:

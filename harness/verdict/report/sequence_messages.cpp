@@ -276,7 +276,7 @@ std::string message_words(const NodeMessage& message) {
             fate = "dropped";
             break;
         case Fate::nobody:
-            fate = "reached a node that was down";
+            fate = "reached a node that was down or crashed before reading it";
             break;
         case Fate::under_way:
             fate = "still in transit";

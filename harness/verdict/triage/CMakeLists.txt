@@ -5,6 +5,7 @@ squall_library(
           circumstance.cpp
           client_view.cpp
           confirmation.cpp
+          election_stages.cpp
           evidence.cpp
           group_names.cpp
           groups.cpp
@@ -12,6 +13,7 @@ squall_library(
           judged_period.cpp
           last_changes.cpp
           outage.cpp
+          period_messages.cpp
           reigns.cpp
           sentences.cpp
           service_view.cpp

@@ -18,8 +18,9 @@ struct Stoppage {
     std::string figures;
     std::vector<NodeId> suspects;  ///< The nodes whose code to inspect, the likeliest first.
     ConcernedState state{};        ///< What should have changed.
-    /// A request that keeps repeating, and its response if there is one. They point into the input.
+    /// A request that keeps repeating, and a response if there is one. They point into the input.
     std::vector<const NodeMessage*> round{};
+    bool is_paired = false;  ///< Otherwise, the response may belong to another request.
     std::size_t repeats = 0;
     NodeId mismatched = 0;  ///< A follower whose log the leader's requests do not fit.
     Time from{};

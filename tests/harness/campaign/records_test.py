@@ -90,6 +90,12 @@ class Campaigns(unittest.TestCase):
                 with self.subTest(command):
                     self.assertRegex(record(command, script), re.compile(expected, re.DOTALL))
 
+    def test_a_timed_simulated_search_needs_the_main_faults(self):
+        # No fault of a scripted run takes effect.
+        command = "sim --search --for 1s --seed 1 --nodes 3 --time-limit 1 --jobs 1"
+        self.assertRegex(record(command, "v"), r"(?s)exit 2.*the time ran out before any .*pause.* took effect")
+        self.assertRegex(record(command + " --faults none", "v"), "exit 0")
+
     def test_a_run_that_misses_the_deadline_is_kept_and_not_excused(self):
         self.assertRegex(record("run --search --seeds 3 --for 9s --sweep-summary s.json " + SMALL, "vvh"),
                          r"(?s)exit 2.*kept \['o'\].*before 1 of 3 runs had recovered.*unknown=1 hollow=0")

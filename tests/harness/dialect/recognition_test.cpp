@@ -32,6 +32,29 @@ TEST(Dialect, ABugInTheFirstMessagesIsAFindingAndNotADoubt) {
     }
 }
 
+TEST(Dialect, TheAcknowledgementBeforeAWrongCommitIsQuotedWithItsRequest) {
+    Talk talk;
+    talk.open();
+    // The response to this old heartbeat acknowledges less than the earlier ones.
+    talk.say(1,
+             2,
+             "'type':'append_entries','msg_id':777,'term':1,'prev_log_index':3,"
+             "'prev_log_term':1,'entries':[],'leader_commit':3");
+    talk.say(2, 1, "'type':'append_entries_res','in_reply_to':777,'term':1,'success':true");
+    talk.append(Talk::entries, Talk::entries + 1);
+    ASSERT_EQ(talk.result(), "commit-quorum");
+
+    const auto& quotes =
+        std::ranges::find(talk.record.trace_checks, "commit-quorum", &checker::Check::rule)
+            ->messages;
+    for (const char* id : {R"("in_reply_to":777)", R"("msg_id":777)"}) {
+        EXPECT_EQ(std::ranges::count_if(
+                      quotes, [id](const auto& quote) { return quote.text.contains(id); }),
+                  1)
+            << id;
+    }
+}
+
 TEST(Dialect, ALateTypeIsJudgedByItsFieldsAndItsSender) {
     for (const NodeId sender : {1U, 2U}) {
         Talk talk;

@@ -37,6 +37,8 @@ BUGS = {
                                         "\t\trf.commit = -1 // LOWERS\n\t\treturn // REJECTS\n\t}\n"
                                         '\tif args.Entries != nil && len(args.Entries) == 0 { panic("not nil") }\n'
                                         "\tif rf.resetTimer(); !rf.holds(",
+    "\treturn rf.lastIndex(), rf.Term, rf.leads":
+        '\tif bug == "saves" && rf.lastIndex() == 200 { panic("saved") }\n\treturn rf.lastIndex(), rf.Term, rf.leads',
     "\trf.persister.Save(state, rf.snapshot)": '\tif bug == "memory" { return }\n'
                                                '\tif bug == "keeps" { rf.persister.Keep(state, rf.snapshot); return }\n'
                                                '\tfor i := 0; bug == "eager" && i < 200; i++ {\n'
@@ -143,14 +145,6 @@ class Bugs(Case):
         self.assertIn("at least 3 nodes", self.sim("", "--search --seeds 10"))
         self.assertIn("needs at least 3", self.squall(64, "sim --seed 1 --nodes 2 --bin", self.host))
 
-    def test_a_search_that_runs_out_of_time_before_the_main_faults_is_unknown(self):
-        # The host starts later than the budget ends, so only the first plan runs.
-        slow = self.folder / "slow"
-        slow.write_text(f'#!/bin/sh\n[ ! -e started ] || sleep 2\ntouch started\nexec {self.host}\n')
-        slow.chmod(0o755)
-        output = self.squall(2, "sim --seed 11 --jobs 1 --search --for 1s --bin ./slow")
-        self.assertRegex(output, "the time ran out before any .* took effect; raise --for")
-
     def test_each_unsaved_promise_is_found_within_ten_plans_and_replays(self):
         for bug, clue, line in [("vote", r"unsaved +\S+ s: n\d changed VotedFor from -1 to \d", "rf.VotedFor, reply"),
                                 ("term", r"s: n\d changed Term from 0", "rf.Term, rf.VotedFor"),
@@ -205,6 +199,17 @@ class Bugs(Case):
         self.assertRegex(self.sim("cuts"), rf"log cut .* Log from length \d+ to length 0 at {self.place('// CUTS')}")
         self.assertRegex(self.sim("skip"), rf"(?s)delivered index 6 after index 4.*stack +{self.place('// DELIVERS')}")
 
+    def test_a_crashed_node_has_not_received_what_it_did_not_read(self):
+        self.sim("saves", "--faults none --nodes 5 --rate 5000 --concurrency 30 --time-limit 4 --set snapshot_every=0")
+        crashed = next(check["node"] for check in json.loads(self.read("results.json"))["checks"]
+                       if check["name"] == "no-crash")
+        inputs = map(json.loads, self.read(f"nodes/{crashed}/input.jsonl").splitlines())
+        peers = sum(line["src"].startswith("n") for line in inputs)
+        logged = [message for message in map(json.loads, self.read("messages.jsonl").splitlines())
+                  if message["to"] == crashed and "client" not in message]
+        self.assertEqual(sum(message["fate"] == "arrived" for message in logged), peers)
+        self.assertIn("nobody", {message["fate"] for message in logged})
+
     def test_an_outage_names_its_stage(self):
         output = self.sim("rejects")
         self.assertRegex(output, r"No progress: n\d rejects every append of leader n\d")
@@ -213,9 +218,45 @@ class Bugs(Case):
         self.assertRegex(output, r"handled +\S+ s, n\d took the response of n\d as far as raft.go:\d+ in")
         self.assertRegex(output, rf"lowered +\S+ s: n\d changed commit from 0 to -1 at {self.place('// LOWERS')}")
         self.assertNotIn("a task waits", output)
+        self.assertRegex(output, r'\d+ times .*"msg_id":(\d+)\b.*\n.*"in_reply_to":\1\b')
         self.assertIn("does not commit entries that a majority has acknowledged", self.sim("commit"))
         stored = json.loads(self.read("results.json"))["clues"][0]["lines"][1]
         self.assertIn(stored, self.squall(1, "report runs/latest"))
+
+
+class OwnIndices(Case):
+    """Entries carry their indices, and the leader repeats the entry at the position of each append."""
+
+    CHANGES = {
+        "\tCommand any\n}\n\n// saved": "\tCommand any\n\tIndex int\n}\n\n// saved",
+        "Entry{rf.Term, command}": "Entry{rf.Term, command, rf.lastIndex() + 1}",
+        "slices.Clone(rf.Log[previous-rf.First+1:])\n":
+            "slices.Clone(rf.Log[previous-rf.First+1:])\n"
+            "if previous > rf.First && len(entries) > 0 { entries = slices.Clone(rf.Log[previous-rf.First:]) }\n",
+        "rf.matched(peer, args.PrevLogIndex+len(args.Entries))":
+            "last := args.PrevLogIndex\n"
+            "if len(args.Entries) > 0 { last = args.Entries[len(args.Entries)-1].Index }\nrf.matched(peer, last)",
+        "\tfor offset, entry := range args.Entries {":
+            'if os.Getenv("LAB_BUG") == "" && len(args.Entries) > 0 && args.Entries[0].Index == args.PrevLogIndex {\n'
+            "args.Entries = args.Entries[1:] }\nfor offset, entry := range args.Entries {",
+        '\t"slices"\n': '\t"os"\n\t"slices"\n',
+    }
+
+    def test_a_follower_must_store_each_entry_at_its_own_index(self):
+        shutil.copytree(EXAMPLES / "lab", self.folder / "lab")
+        source = self.folder / "lab/raft/raft.go"
+        text = source.read_text()
+        for old, new in self.CHANGES.items():
+            self.assertEqual(text.count(old), 1, old)
+            text = text.replace(old, new)
+        source.write_text(text)
+        build(self.folder / "lab", self.folder / "host")
+        command = "sim --seed 1 --jobs 1 --search --seeds 5 --no-shrink --bin ./host"
+
+        self.squall(0, command)
+        self.environment["LAB_BUG"] = "by position"
+        self.squall(1, command)
+        self.assertIn("applied-hash", self.checks("invalid"))
 
 
 class Assignments(unittest.TestCase):

@@ -69,6 +69,9 @@ RC_GTEST_PROP(NodeMessage, BothWaysOfReadingAgree, ()) {
                         .agreed = *rc::gen::arbitrary<bool>(),
                         .copy = *rc::gen::arbitrary<bool>(),
                         .word = *rc::gen::element<std::string>("", "not-leader", "a \"b\"")};
+    if (*rc::gen::arbitrary<bool>()) {
+        message.token = *rc::gen::arbitrary<std::uint64_t>();
+    }
     const std::string line = to_line(message);
 
     const LoadedMessages loaded = load(line + "{ " + line.substr(1));

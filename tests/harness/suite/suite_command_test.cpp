@@ -261,9 +261,7 @@ TEST_F(SuiteCommand, ReducesOneRunOfAGroupInAllNights) {
 }
 
 /// Shrinking ends when it has no candidates left. The budgets only guard against hanging.
-TEST_F(SuiteCommand, ShrinksAFailureOnProcesses) {
-    write_twin_stores(directory_);
-    write("stale.toml", R"(
+constexpr const char* stale_suite = R"(
 [suite]
 name = "stale"
 budget = "10m"
@@ -280,7 +278,11 @@ systems = ["stale"]
 profiles = ["none"]
 nodes = [1]
 time_limit = "1s"
-)");
+)";
+
+TEST_F(SuiteCommand, ShrinksAFailureOnProcesses) {
+    write_twin_stores(directory_);
+    write("stale.toml", stale_suite);
 
     const Outcome outcome = suite("stale", "--min-ok 25 --write-once-rate 0");
 
@@ -301,27 +303,10 @@ time_limit = "1s"
 /// The heavy cell starts first. The other one needs most of the budget, unless it fails early.
 TEST_F(SuiteCommand, ShrinksNoRealFailureInTheTimeOfAKindThatHasNotRun) {
     write_twin_stores(directory_);
-    write("stale.toml", R"(
-[suite]
-name = "stale"
-budget = "10m"
-jobs = 1
-seed = 5
-process_shrink = "3m"
-failures_per_cell = 1
-[program.stale]
-bin = "./stale.py"
-election_timeout_s = 0.1
+    write("stale.toml", std::string(stale_suite) + R"(weight = 1000
 [program.other]
 bin = "./stale.py"
 election_timeout_s = 0.1
-[[matrix]]
-tiers = ["process"]
-systems = ["stale"]
-profiles = ["none"]
-nodes = [1]
-time_limit = "1s"
-weight = 1000
 [[matrix]]
 tiers = ["process"]
 systems = ["other"]

@@ -93,6 +93,43 @@ TEST_F(Rounds, CountOnlyRequestsOfOneTermAsRepeats) {
     }
 }
 
+/// Two appends reach n2 before it rejects either. `entries` marks the request of each response.
+TEST_F(Rounds, QuoteTheResponseToTheQuotedRequest) {
+    enum Tokens : std::uint8_t { none, equal, unique };
+
+    const auto quoted = [&](Tokens tokens, const std::vector<std::uint64_t>& answered) {
+        stage([&](std::uint64_t number) {
+            const auto message = [&](std::uint64_t which) {
+                const std::uint64_t mark = (2 * number) + which;
+                return NodeMessage{.term = 2,
+                                   .entries = mark,
+                                   .token = tokens == none
+                                                ? std::nullopt
+                                                : std::optional(tokens == unique ? mark : 7)};
+            };
+            send(1, 2, "append_request", message(0));
+            send(1, 2, "append_request", message(1));
+            for (const std::uint64_t which : answered) {
+                send(2, 1, "append_reply", message(which));
+            }
+        });
+        const Stoppage found =
+            stoppage_of(results_, {.name = "progress", .node = 2}, events_, {{}, messages_})
+                .value_or(Stoppage{});
+        std::string marks;
+        for (const NodeMessage* message : found.round) {
+            marks += std::to_string(message->entries) + " ";
+        }
+        return marks + (found.is_paired ? "paired" : "unsure");
+    };
+
+    for (const Tokens tokens : {none, equal, unique}) {
+        EXPECT_EQ(quoted(tokens, {0, 1}), "197 197 paired");
+        EXPECT_EQ(quoted(tokens, {0}), tokens == unique ? "196 196 paired" : "197 196 unsure");
+    }
+    EXPECT_EQ(quoted(unique, {1, 0}), "197 197 paired");
+}
+
 TEST_F(Rounds, ClaimNoSilenceAfterDecodingHasEnded) {
     EXPECT_EQ(stage([&](auto number) {
                   number < 30 ? append(2, 7, true) : send(1, 2, "AppendEntries", {});

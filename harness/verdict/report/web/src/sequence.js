@@ -112,7 +112,7 @@ function caption(sequence) {
   said.push(sequence.derived
     ? "This run has no message log. Dashed arrows are inferred from the nodes' traces and the history. " +
       "They show the time of their effect, and lost messages are missing."
-    : "A cross means that the message was lost, or reached a node that was down.");
+    : "A cross means that the message was lost, or reached a node that was down or about to crash.");
   if (sequence.marks.some((mark) => mark[4] === "quote")) said.push("Thick red arrows are the messages that the finding quotes.");
   if (sequence.routine) said.push(`${sequence.routine} heartbeats, probes and pre-votes are left out.`);
   if (sequence.left_out) said.push(`${sequence.left_out} less relevant messages are left out.`);
