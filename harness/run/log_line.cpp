@@ -78,7 +78,8 @@ LevelWord level_of_text(std::string_view line) {
                                                 : LevelWord::routine;
         }
         const bool set_off = before.ends_with('[') || before.ends_with("level=") ||
-                             after.starts_with(':') || after.starts_with('\t') ||
+                             (after.starts_with(':') && !after.starts_with("::")) ||
+                             after.starts_with('\t') ||
                              std::ranges::none_of(word, [](char c) { return c >= 'a'; });
         if (const LevelWord level = level_word(word); level != LevelWord::none && set_off) {
             return level;

@@ -23,8 +23,11 @@ constexpr std::array<std::string_view, 10> reasons{
 }  // namespace
 
 bool tells_why(std::string_view line) {
-    return std::ranges::any_of(reasons, [&](std::string_view reason) {
-        return line.find(reason) != std::string_view::npos;
+    return std::ranges::any_of(reasons, [&](std::string_view mark) {
+        // A frame of a Rust stack may have the module `panic::`.
+        const std::size_t at = line.find(mark);
+        return at != std::string_view::npos &&
+               !(mark.ends_with(':') && line.substr(at + mark.size()).starts_with(':'));
     });
 }
 

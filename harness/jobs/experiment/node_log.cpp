@@ -80,6 +80,11 @@ void read_node_log(std::istream& log,
             return;
         }
         offset += bytes;
+        // Rust prints the message of a panic on the line after its place.
+        if (std::string message; raw.contains(" panicked at ") && raw.ends_with(':')) {
+            offset += next_log_line(*log.rdbuf(), message);
+            raw += " " + message;
+        }
         std::string_view rest = raw;
         const std::optional<std::int64_t> own_time = take_own_time(rest);
         const auto mark = marks.lower_bound(offset);

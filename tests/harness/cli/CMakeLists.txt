@@ -2,7 +2,8 @@ squall_test(
   command_sim_tests
   SOURCES assertions_test.cpp
           bad_files_test.cpp bad_flags_test.cpp command_test.cpp compare_faults_test.cpp election_time_test.cpp explore_test.cpp fingerprint_test.cpp help_test.cpp
-          histories_test.cpp live_line_test.cpp plan_in_page_test.cpp progress_line_test.cpp recorded_shapes_test.cpp
+          histories_test.cpp live_line_test.cpp
+          node_log_test.cpp plan_in_page_test.cpp progress_line_test.cpp recorded_shapes_test.cpp
           seed_tally_test.cpp shrink_test.cpp stored_formats_test.cpp traces_test.cpp transactions_test.cpp zoo_test.cpp
   DEPS squall_harness_cli fmt::fmt nlohmann_json::nlohmann_json)
 add_dependencies(command_sim_tests squall)

@@ -23,6 +23,8 @@ TEST(LogLine, LevelsOfTheUsualFormats) {
     }
     for (const char* line : {R"({"level":"info","msg":"ERROR: no"})",
                              "[INFO] raft: the peer said ERROR: no",
+                             "  11: std::panic::catch_unwind::<core::panic::unwind_safe::A>",
+                             "   4: anyhow::error::<impl anyhow::Error>::msg",
                              "started without any error at all"}) {
         EXPECT_EQ(level_of(line), LogLevel::other) << line;
     }
