@@ -384,8 +384,7 @@ void Audit::after_local_reads(Time now) {
 }
 
 void Audit::begin_workload_keys(Time now) {
-    constexpr std::size_t keys_max = 10'000;
-    workload_reads_ = replica_requests(plan_, watch_.offers(), workload_reads_, keys_max);
+    workload_reads_ = replica_requests(plan_, watch_.offers(), workload_reads_, true);
     if (!workload_reads_.empty() && nodes_.size() > 1) {
         enter(Stage::workload_keys, now);
     }

@@ -14,7 +14,8 @@ namespace squall::harness {
 std::vector<workloads::Request> replica_requests(const Plan& plan,
                                                  const Offers& offers,
                                                  std::vector<workloads::Request> final_reads,
-                                                 std::size_t keys_max) {
+                                                 bool every_key) {
+    const std::size_t keys_max = every_key ? 10'000 : 16;
     if (offers.digests) {
         return {{"digest", "", {}}};
     }
@@ -24,7 +25,11 @@ std::vector<workloads::Request> replica_requests(const Plan& plan,
         (workload->model().ends_with("register") ||
          (workload->interface() == workloads::Interface::ranges &&
           std::ranges::count(final_reads, "range", &workloads::Request::function) == 0));
-    if (!offers.local_reads || !single_keys) {
+    const bool collections =
+        every_key && std::ranges::all_of(final_reads, [](const auto& read) {
+            return read.function == "read" && read.object != workloads::Object::value;
+        });
+    if (!offers.local_reads || !(single_keys || collections)) {
         return {};
     }
     // A replica that is behind lacks the writes to the newest keys.
@@ -32,6 +37,7 @@ std::vector<workloads::Request> replica_requests(const Plan& plan,
     final_reads.resize(std::min(final_reads.size(), keys_max));
     for (workloads::Request& read : final_reads) {
         read.function = "local-read";
+        read.object = workloads::Object::value;  // Replicas must agree on the stored text.
     }
     return final_reads;
 }

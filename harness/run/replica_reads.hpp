@@ -1,5 +1,5 @@
 // Reads the state of each replica without a write, by its digest or by local reads of the
-// workload's registers. The operations go into the audit's history. Part of Run; pure.
+// workload's keys. The operations go into the audit's history. Part of Run; pure.
 #pragma once
 
 #include <map>
@@ -12,12 +12,13 @@
 namespace squall::harness {
 
 /// Returns the requests that show a replica's state, or none if the system offers no way.
-/// `final_reads` are those of the workload.
+/// `final_reads` are those of the workload. With `every_key`, they cover more keys, and
+/// collections.
 [[nodiscard]] std::vector<workloads::Request> replica_requests(
     const Plan& plan,
     const Offers& offers,
     std::vector<workloads::Request> final_reads,
-    std::size_t keys_max = 16);
+    bool every_key = false);
 
 class ReplicaReads {
   public:

@@ -85,7 +85,9 @@ class Service final : public System {
             const auto service = services::definition_of(plan);
             plan.workload =
                 service && service->queue && !service->has_reads() ? "queue" : "register";
-            plan.audit_workload_keys = service && service->local_read;
+            // A client program says only at its start whether it has local reads.
+            plan.audit_workload_keys =
+                service && (service->local_read || !service->client_command.empty());
             return;
         }
         if (defined.model_program != plan.model_program) {

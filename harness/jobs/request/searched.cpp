@@ -203,16 +203,20 @@ bool Planner::samples_workloads() const {
 }
 
 SearchGoals Planner::search_goals() const {
-    // An upgrade has plans of its own, which neither sample workloads nor choose their classes.
-    if (!common_.has(Ability::namespaces) || request_.tier != Tier::processes ||
-        std::ranges::count(common_.fault_classes, nemesis::upgrade_fault) > 0) {
+    if (!common_.has(Ability::namespaces) || request_.tier != Tier::processes) {
         return {};
     }
+    // An upgrade has plans of its own, which add no classes and sample no workloads.
+    const bool upgrades = std::ranges::contains(common_.fault_classes, nemesis::upgrade_fault);
     std::vector<std::string> classes =
-        searched_classes(request_, {common_, request_.tier, *machine_});
+        upgrades ? common_.fault_classes
+                 : searched_classes(request_, {common_, request_.tier, *machine_});
     std::erase_if(classes, [](const std::string& name) {
         return name != "partition" && name != "kill" && name != "pause" && name != "power";
     });
+    if (upgrades) {
+        return {std::move(classes), {}};
+    }
     std::vector<std::string> workloads;
     if (samples_workloads()) {
         workloads = services::offered_workloads(common_);

@@ -88,6 +88,10 @@ std::string SearchGoals::gap() const {
     return fmt::format("{}", fmt::join(parts, "; "));
 }
 
+bool SearchGoals::tried_everything() const {
+    return missing_classes().empty() && workloads_that_ran() == workloads_;
+}
+
 Duration SearchGoals::budget_needed(Duration spent) const {
     // A run has one workload and aims at one class, so the longer list takes longest.
     const auto factor = [](std::size_t all, std::size_t missing) {

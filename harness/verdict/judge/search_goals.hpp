@@ -33,6 +33,9 @@ class SearchGoals {
     /// Returns what was never tried, or an empty string.
     [[nodiscard]] std::string gap() const;
 
+    /// Returns whether every class and workload was tried, so that only failed operations remain.
+    [[nodiscard]] bool tried_everything() const;
+
     /// Estimates the budget that would reach all goals, from the time that the runs so far took.
     [[nodiscard]] Duration budget_needed(Duration spent) const;
 

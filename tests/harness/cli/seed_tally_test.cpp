@@ -206,8 +206,17 @@ TEST(SearchVerdict, AServiceNeedsEachMainClassUnderLoadAndEachKindOfOperation) {
               "the workload key-value never ran");
     EXPECT_EQ(tally.goals.budget_needed(std::chrono::seconds(50)), std::chrono::minutes(3));
 
-    run.by_function["cas"].ok = 1;
     run.faults["power"].effect["while_serving"] = 1;
+    RunTally failing = tally;
+    failing.add(run);
+    EXPECT_FALSE(failing.goals.tried_everything());
+    Results other = run;
+    other.plan.workload = "key-value";
+    failing.add(other);
+    EXPECT_TRUE(failing.goals.tried_everything());
+    EXPECT_EQ(failing.verdict(), RunVerdict::unknown);
+
+    run.by_function["cas"].ok = 1;
     tally.add(run);
     EXPECT_EQ(tally.gap(), "coverage: the workload key-value never ran");
     run.plan.workload = "key-value";

@@ -128,6 +128,27 @@ TEST(SearchedPlans, AServiceOnLoopbackKeepsItsLinks) {
                                      has_link_faults));
 }
 
+TEST(SearchedPlans, TheAuditComparesTheWorkloadsKeysThroughAClientProgramToo) {
+    Plans fixtures;  // NOLINT(misc-const-correctness): its machine appends warnings to it.
+    const auto compares = [&](const std::string& system) {
+        return Planner(Request().add("system", system), fixtures.machine)
+            .plan(1)
+            .audit_workload_keys;
+    };
+
+    EXPECT_TRUE(compares("raft-node-service"));
+    EXPECT_FALSE(compares(fixtures.folder + "/service.toml"));  // It has no local reads.
+}
+
+TEST(SearchedPlans, ASearchOfAnUpgradeNeedsTheMainClassesToo) {
+    Plans fixtures;  // NOLINT(misc-const-correctness): its machine appends warnings to it.
+    const Request request =
+        Request().add("system", fixtures.folder + "/service.toml").add("upgrade-from", "/bin/true");
+
+    EXPECT_THAT(Planner(request, fixtures.machine).search_goals().missing_classes(),
+                ::testing::IsSupersetOf({"partition", "kill", "pause"}));
+}
+
 TEST(SearchedPlans, GivenOptionsStayFixed) {
     const std::vector<Plan> plans = searched_plans(Request()
                                                        .add("faults", "pause,restart")

@@ -4,6 +4,7 @@
 #include "harness/run/operations.hpp"
 #include "harness/run/own_entries.hpp"
 #include "harness/run/plan/client_slots.hpp"
+#include "harness/run/replica_reads.hpp"
 #include "history/notes.hpp"
 #include "model_store.hpp"
 
@@ -88,6 +89,19 @@ TEST(ReplicaThatIgnoresOverwrites, DiffersOnTheKeysOfTheWorkload) {
     plan.audit_workload_keys = true;
     EXPECT_TRUE(run_fails(audited_run(broken, plan), "replicas"));
     EXPECT_TRUE(run_passes(audited_run({.offers = with_local_reads, .lag = 500ms}, plan)));
+}
+
+TEST(ReplicaRequests, OfTheAuditCoverCollectionsAsStoredText) {
+    Plan plan;
+    plan.workload = "counter";
+    const std::vector<workloads::Request> reads{{"read", "c0", {}, workloads::Object::counter}};
+
+    const auto requests = replica_requests(plan, with_local_reads, reads, true);
+
+    ASSERT_EQ(requests.size(), 1U);
+    EXPECT_EQ(requests.front().function, "local-read");
+    EXPECT_EQ(requests.front().object, workloads::Object::value);
+    EXPECT_TRUE(replica_requests(plan, with_local_reads, reads).empty());
 }
 
 TEST(LateResponses, AreChecked) {

@@ -120,7 +120,7 @@ class CampaignLoop {
         : campaign_(campaign), groups_(groups) {
         if (policy_.races) {
             tally_.required = classes_to_hit(campaign.planner, options_.search);
-            tally_.goals = service_ == nullptr ? SearchGoals() : campaign.planner.search_goals();
+            tally_.goals = options_.search ? campaign.planner.search_goals() : SearchGoals();
             root_ = experiment::make_output_directory(
                 fmt::format(".search-{}", campaign.first_seed), options_.out);
         } else {

@@ -28,9 +28,10 @@ Plan ServiceSearch::measuring_plan() const {
     Plan plan = campaign_.planner.plan(campaign_.first_seed);
     const request::Request& request = campaign_.planner.request();
     plan.nodes = request.has("nodes") || request.has("node-count") ? plan.nodes : 3;
-    plan.concurrency = 4 * plan.nodes;
+    // A service need not survive more load than the user has asked for.
+    plan.concurrency = request.has("concurrency") ? plan.concurrency : 4 * plan.nodes;
     plan.pinned_clients = plan.availability > 0 ? plan.concurrency : 0;
-    plan.rate = 3000;
+    plan.rate = request.has("rate") ? plan.rate : 3000;
     plan.time_limit = std::chrono::seconds(3);
     plan.min_ok = 20;
     plan.faults.clear();

@@ -90,7 +90,9 @@ std::string closing_text(const Campaign& campaign,
         const Duration needed = tally.goals.budget_needed(
             std::max(options.time.value_or(Duration{}), history::from_seconds(effort.seconds)));
         const std::string advice =
-            untried.empty() ? ""
+            untried.empty()                  ? ""
+            : tally.goals.tried_everything() ? "\n  next: try the failed operations with `squall "
+                                               "system check`; if they work, search longer"
             : options.runs != unlimited_runs
                 ? "\n  budget: raise --seeds, or use --for instead"
                 : fmt::format("{}\n  budget: about --for {:.0f}m should cover what was not tried",
