@@ -36,7 +36,7 @@ std::set<std::string> parts_of(const std::string& joined) {
 /// The store has only the sums of each attempt's runs.
 RunTally tally_of(const Cell& cell, const std::vector<store::AttemptRow>& attempts) {
     using enum CampaignPolicy::Standard;
-    const auto standard = cell.tier == Tier::simulation ? average : cell.search ? majority : pooled;
+    const auto standard = cell.search ? majority : cell.tier == Tier::simulation ? average : pooled;
     RunTally tally{.policy = {.standard = standard}};
     tally.require_coverage_of(cell.like);
     for (const store::AttemptRow& attempt : attempts) {

@@ -92,6 +92,19 @@ TEST(CellCourse, ARealSearchContinuesWhileOnePlanFits) {
     EXPECT_EQ(std::get<CellEnd>(next(cell, {thin}, 0)).verdict, "unknown");
 }
 
+TEST(CellCourse, LaterAttemptsMakeUpForASimulatedSearchThatLackedCoverage) {
+    Cell cell = simulated();
+    cell.search = true;
+    std::vector attempts{ended("unknown", seed, 1), ended("valid", seed + 1, 1)};
+    EXPECT_EQ(std::get<CellEnd>(next(cell, attempts, 0)).verdict, "unknown");
+
+    attempts.push_back(ended("valid", seed + 2, 1));
+    EXPECT_EQ(std::get<CellEnd>(next(cell, attempts, 0)).verdict, "valid");
+
+    attempts.front().measured.undecided = 1;
+    EXPECT_EQ(std::get<CellEnd>(next(cell, attempts, 0)).verdict, "unknown");
+}
+
 TEST(CellCourse, SoManyFailuresAreEnough) {
     const std::vector<AttemptRow> failures = {
         ended("invalid", seed, 7), ended("invalid", seed + 7, 1), ended("invalid", seed + 8, 1)};
