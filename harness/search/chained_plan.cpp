@@ -62,15 +62,18 @@ bool shapes_first_start(const PlannedFault& fault) {
     return interrupts_first_start(fault) || fault.shape == "bootstrap";
 }
 
+/// Only ramps show a read that outdated responses have confirmed, but each takes several election
+/// timeouts.
+bool has_time_for_ramps(const Plan& plan, const Scope& scope) {
+    return scope.allows("ramp") && plan.timing.election_max <= std::chrono::seconds(2);
+}
+
 /// Returns the faults of another short plan for the cluster of `plan`.
-Round further_round(Plan plan, std::uint64_t seed, Scope scope) {
+Round further_round(Plan plan, std::uint64_t seed, Scope scope, bool only_ramps) {
     scope.fix = [nodes = plan.nodes](Plan& drawn) { drawn.nodes = nodes; };
     plan.seed = seed;
     Draws draws(seed, "search/round");
-    // Only ramps show a read that outdated responses have confirmed, but each takes several
-    // election timeouts.
-    scope.only_ramps = scope.allows("ramp") &&
-                       plan.timing.election_max <= std::chrono::seconds(2) && draws.percent(40);
+    scope.only_ramps = only_ramps || (has_time_for_ramps(plan, scope) && draws.percent(40));
     const bool loaded = !scope.only_ramps && draws.percent(40);
     plan = family_plan(loaded ? Method::loaded : Method::short_plan, std::move(plan), scope);
     // A restore loses acknowledged data of the earlier rounds by design.
@@ -94,14 +97,13 @@ void append_round(Round round, Plan& plan) {
 
 /// Many clusters share the machine. Some get a heavier load, because batches and queues form only
 /// then.
-void size_load(const Chain& chain, Plan& plan) {
-    const Capacity& capacity = chain.capacity;
+void size_load(const Capacity& capacity, bool is_heavy, Plan& plan) {
     if (capacity.rate == 0) {
         return;
     }
     const double light = std::clamp(capacity.rate / 40, std::min(20.0, capacity.rate / 2), 60.0);
     const double heavy = std::clamp(capacity.rate / 8, light, 200.0);
-    plan.rate = std::ceil(chain.heavy ? heavy : light);
+    plan.rate = std::ceil(is_heavy ? heavy : light);
     plan.concurrency = std::max(plan.concurrency, 2 * plan.nodes);
 }
 
@@ -116,7 +118,11 @@ Plan chain_plans(Plan plan, const Chain& chain, const Scope& scope) {
     SQUALL_ASSERT(scope.real_time && plan.idle_from == Time{});
     const Duration timeout = plan.timing.election_max;
     const bool starts_specially = std::ranges::any_of(plan.faults, shapes_first_start);
+    const bool only_ramps = chain.ramps && has_time_for_ramps(plan, scope);
     Round first{std::exchange(plan.faults, {}), std::exchange(plan.time_limit, {})};
+    if (only_ramps && !starts_specially) {
+        first = further_round(plan, plan.seed, scope, true);
+    }
     Round second = opening_round(plan, chain.opening);
     if (!starts_specially) {
         std::swap(first, second);
@@ -127,8 +133,8 @@ Plan chain_plans(Plan plan, const Chain& chain, const Scope& scope) {
     append_round(std::move(second), plan);
     const Duration wanted = std::min(10 * (chain.capacity.start + 2 * timeout), chain.length_max);
     for (Draws draws(plan.seed, "search/rounds"); plan.time_limit < wanted;) {
-        append_round(restart_round(plan, scope, draws), plan);
-        append_round(further_round(plan, draws.bits(), scope), plan);
+        append_round(only_ramps ? Round() : restart_round(plan, scope, draws), plan);
+        append_round(further_round(plan, draws.bits(), scope, only_ramps), plan);
         plan.time_limit = std::min(plan.time_limit, wanted);
     }
     if (chain.length_max > Duration{}) {
@@ -136,7 +142,7 @@ Plan chain_plans(Plan plan, const Chain& chain, const Scope& scope) {
         plan.time_limit =
             std::min(plan.time_limit, std::max(chain.length_max, timeouts_min * timeout));
     }
-    size_load(chain, plan);
+    size_load(chain.capacity, chain.heavy && !only_ramps, plan);
     if (std::ranges::count(plan.faults, "ramp", &PlannedFault::name) > 0) {
         // Other clients leave a slow leader, so nobody would read from it.
         plan.pinned_clients = std::max(plan.pinned_clients, plan.nodes);

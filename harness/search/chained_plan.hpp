@@ -27,7 +27,9 @@ struct Chain {
     /// Classes that come first, each once and alone. Only the first one keeps its place.
     std::vector<std::string> opening{};
     Capacity capacity{};
-    bool heavy = false;     ///< The load is a larger share of the capacity.
+    bool heavy = false;  ///< The load is a larger share of the capacity.
+    /// If elections are fast, the opening is followed only by ramps, at a light load.
+    bool ramps = false;
     Duration length_max{};  ///< 0: no round is added, and none is cut.
 };
 

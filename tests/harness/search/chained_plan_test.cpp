@@ -85,6 +85,30 @@ TEST(ChainedPlan, RestartsAllNodesAfterEarlierRoundsAndKeepsNothingUnsynced) {
     }
 }
 
+TEST(ChainedPlan, DevotesAClusterToRampsOnlyIfElectionsAreFast) {
+    const Chain chain{
+        .capacity = {.start = 1s, .rate = 3000}, .heavy = true, .ramps = true, .length_max = 100s};
+    Scope scope = service_scope();
+    scope.classes = {"partition", "kill", "ramp"};
+    for (std::uint64_t seed = 1; seed <= 20; ++seed) {
+        Plan first = slow_service_plan(seed);
+        Chain plain = chain;
+        plain.ramps = false;
+        EXPECT_EQ(to_json(chain_plans(first, chain, scope)),
+                  to_json(chain_plans(first, plain, scope)));
+
+        first.faults.clear();
+        first.timing.election_min = 500ms;
+        first.timing.election_max = 1s;
+        const Plan plan = chain_plans(first, chain, scope);
+        EXPECT_FALSE(plan.faults.empty());
+        EXPECT_TRUE(std::ranges::all_of(plan.faults,
+                                        [](const auto& fault) { return fault.name == "ramp"; }));
+        EXPECT_LE(plan.rate, 60);
+        EXPECT_GE(plan.pinned_clients, plan.nodes);
+    }
+}
+
 TEST(ChainedPlan, EndsWithinTheBudgetAndStaysBelowTheCapacity) {
     for (const double capacity : {8.0, 90.0, 3000.0}) {
         for (std::uint64_t seed = 1; seed <= 20; ++seed) {

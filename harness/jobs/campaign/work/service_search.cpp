@@ -56,8 +56,10 @@ std::vector<std::string> ServiceSearch::waiting_workloads() const {
 search::Chain ServiceSearch::next_chain(std::uint64_t number) {
     const std::scoped_lock lock(mutex_);
     // A search may have only a few runs, so they take turns with the load and the first class.
-    search::Chain chain{
-        .opening = goals_.missing_classes(), .capacity = capacity_, .heavy = number % 2 == 0};
+    search::Chain chain{.opening = goals_.missing_classes(),
+                        .capacity = capacity_,
+                        .heavy = number % 2 == 0,
+                        .ramps = number % 3 == 2};
     if (const std::size_t count = chain.opening.size(); count > 0) {
         std::ranges::rotate(chain.opening,
                             chain.opening.end() - static_cast<std::ptrdiff_t>(number % count));
