@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <ranges>
+#include <set>
 #include <utility>
 
 #include "harness/run/run.hpp"
@@ -32,12 +33,22 @@ Messages responses_for(const NodeMessage& request, const PeriodMessages& judged)
 /// some time after it, every request has had a response.
 const NodeMessage* response_to(const NodeMessage& request, const PeriodMessages& judged) {
     SQUALL_ASSERT(has_arrived(request));
+    // Without a token, an unrecognized message need not be a response at all.
     const Messages responses = only(responses_for(request, judged), [&](const NodeMessage& each) {
-        return each.token == request.token;
+        return each.token == request.token && (each.token || !each.opaque());
     });
+    std::set<std::string_view> answered;
+    for (const NodeMessage* message : judged.between(request.to, request.from)) {
+        answered.insert(family_of(*message));
+    }
+    // Some Rafts answer heartbeats and snapshots with append responses.
+    const auto competes = [&](const NodeMessage& other) {
+        return other.name == request.name || (is_from_leader(request) && is_from_leader(other) &&
+                                              !answered.contains(family_of(other)));
+    };
     Messages requests =
         only(judged.between(request.from, request.to), [&](const NodeMessage& each) {
-            return has_arrived(each) && each.name == request.name && each.token == request.token;
+            return has_arrived(each) && competes(each) && each.token == request.token;
         });
     std::ranges::stable_sort(requests, {}, &NodeMessage::received);
     const NodeMessage* found = nullptr;

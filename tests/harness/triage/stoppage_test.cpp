@@ -130,6 +130,27 @@ TEST_F(Rounds, QuoteTheResponseToTheQuotedRequest) {
     EXPECT_EQ(quoted(unique, {1, 0}), "197 197 paired");
 }
 
+TEST_F(Rounds, TakeNoOtherMessageForTheResponseToAnIgnoredAppend) {
+    for (const bool has_heartbeat : {false, true}) {
+        stage([&](auto) {
+            append(2, 7, true);
+            append(3, 7, std::nullopt);
+            if (has_heartbeat) {
+                send(1, 3, "heartbeat", {.term = 2});
+                send(3, 1, "append_reply", {.term = 2});
+            } else {
+                send(3, 1, "forwarded", {});
+            }
+        });
+
+        const Stoppage found =
+            stoppage_of(results_, {.name = "progress", .node = 3}, events_, {{}, messages_})
+                .value_or(Stoppage{});
+        EXPECT_EQ(found.round.size(), 2U);
+        EXPECT_FALSE(found.is_paired);
+    }
+}
+
 TEST_F(Rounds, ClaimNoSilenceAfterDecodingHasEnded) {
     EXPECT_EQ(stage([&](auto number) {
                   number < 30 ? append(2, 7, true) : send(1, 2, "AppendEntries", {});
