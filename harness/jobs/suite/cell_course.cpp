@@ -34,9 +34,10 @@ std::set<std::string> parts_of(const std::string& joined) {
 }
 
 /// The store has only the sums of each attempt's runs.
-RunTally tally_of(const Cell& cell, const std::vector<store::AttemptRow>& attempts) {
+RunTally tally_of(const Cell& cell,
+                  const std::vector<store::AttemptRow>& attempts,
+                  CampaignPolicy::Standard standard) {
     using enum CampaignPolicy::Standard;
-    const auto standard = cell.search ? majority : cell.tier == Tier::simulation ? average : pooled;
     RunTally tally{.policy = {.standard = standard}};
     tally.require_coverage_of(cell.like);
     for (const store::AttemptRow& attempt : attempts) {
@@ -50,6 +51,16 @@ RunTally tally_of(const Cell& cell, const std::vector<store::AttemptRow>& attemp
         tally.effective.merge(parts_of(attempt.measured.effective));
     }
     return tally;
+}
+
+/// A simulated search may also pool its seeds, as any simulation does.
+bool are_valid_together(const Cell& cell, const std::vector<store::AttemptRow>& attempts) {
+    using enum CampaignPolicy::Standard;
+    const auto meet = [&](CampaignPolicy::Standard standard) {
+        return tally_of(cell, attempts, standard).verdict() == RunVerdict::valid;
+    };
+    return (cell.tier == Tier::simulation && meet(average)) ||
+           (cell.search ? meet(majority) : cell.tier == Tier::processes && meet(pooled));
 }
 
 }  // namespace
@@ -107,8 +118,7 @@ NextStep next_step(const Cell& cell,
     if (first || (!enough && fits)) {
         return Again{next_seed, left_s, cell.seeds_max == 0 ? 0 : cell.seeds_max - seeds};
     }
-    if (verdict == "valid" ||
-        (verdict == "unknown" && tally_of(cell, attempts).verdict() == RunVerdict::valid)) {
+    if (verdict == "valid" || (verdict == "unknown" && are_valid_together(cell, attempts))) {
         return store::CellEnd{store::CellState::done, "valid", note};
     }
     // A share may hold only one run, in which a fault can miss by chance. Further seeds can supply

@@ -105,6 +105,19 @@ TEST(CellCourse, LaterAttemptsMakeUpForASimulatedSearchThatLackedCoverage) {
     EXPECT_EQ(std::get<CellEnd>(next(cell, attempts, 0)).verdict, "unknown");
 }
 
+TEST(CellCourse, AShortAttemptSuppliesTheClassThatALongSimulatedSearchLacked) {
+    Cell cell = simulated();
+    cell.search = true;
+    cell.like.fault_classes = {"kill", "pause"};
+    std::vector attempts{ended("unknown", seed, 200), ended("valid", seed + 200, 10)};
+    attempts.front().ok_operations = 1'000'000;
+    attempts.front().measured = {.undecided = 1, .hollow = 1, .effective = "kill"};
+    EXPECT_EQ(std::get<CellEnd>(next(cell, attempts, 0)).verdict, "unknown");
+
+    attempts.back().measured.effective = "pause";
+    EXPECT_EQ(std::get<CellEnd>(next(cell, attempts, 0)).verdict, "valid");
+}
+
 TEST(CellCourse, SoManyFailuresAreEnough) {
     const std::vector<AttemptRow> failures = {
         ended("invalid", seed, 7), ended("invalid", seed + 7, 1), ended("invalid", seed + 8, 1)};
