@@ -37,7 +37,6 @@ std::vector<workloads::Request> replica_requests(const Plan& plan,
     final_reads.resize(std::min(final_reads.size(), keys_max));
     for (workloads::Request& read : final_reads) {
         read.function = "local-read";
-        read.object = workloads::Object::value;  // Replicas must agree on the stored text.
     }
     return final_reads;
 }

@@ -229,6 +229,15 @@ class Faults(Service):
             self.expect(code, "--faults none" + " --recovery-bound 2" * code, *["digests"] * code, seconds="1")
             self.assertLess((self.out / "audit.jsonl").stat().st_size, 1_000_000)
 
+    def test_replicas_are_compared_on_collections_by_a_program_and_by_a_hook(self):
+        program = PROGRAM.replace('"client"]', '"client", "cas", "local-read"]')
+        hook = program + "[client.local_read]\n" + admin("/local/{key}")
+        for client, workload in (program, "counter"), (hook, "set"):
+            self.define("", client)
+            flags = f"--faults none --workload {workload}"
+            self.expect(0, flags, "3 of 3 compared", seconds="1")
+            self.expect(1, flags + " --set habit=outdated --recovery-bound 2", "the replicas still differ", seconds="1")
+
     def test_the_definition_names_a_model(self) -> None:
         self.define('[model]\ncommand = ["sed", "-uf", "model.sed"]\n')
         self.expect(64, "--faults none", "s.toml:", "model.command: the model program exited")

@@ -91,16 +91,17 @@ TEST(ReplicaThatIgnoresOverwrites, DiffersOnTheKeysOfTheWorkload) {
     EXPECT_TRUE(run_passes(audited_run({.offers = with_local_reads, .lag = 500ms}, plan)));
 }
 
-TEST(ReplicaRequests, OfTheAuditCoverCollectionsAsStoredText) {
+/// The reads keep their object, so that the members of a set may come in any order.
+TEST(ReplicaRequests, CoverCollectionsOnlyInTheAudit) {
     Plan plan;
-    plan.workload = "counter";
-    const std::vector<workloads::Request> reads{{"read", "c0", {}, workloads::Object::counter}};
+    plan.workload = "set";
+    const std::vector<workloads::Request> reads{{"read", "s0", {}, workloads::Object::set}};
 
     const auto requests = replica_requests(plan, with_local_reads, reads, true);
 
     ASSERT_EQ(requests.size(), 1U);
     EXPECT_EQ(requests.front().function, "local-read");
-    EXPECT_EQ(requests.front().object, workloads::Object::value);
+    EXPECT_EQ(requests.front().object, workloads::Object::set);
     EXPECT_TRUE(replica_requests(plan, with_local_reads, reads).empty());
 }
 

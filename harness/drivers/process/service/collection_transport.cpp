@@ -13,7 +13,7 @@ void CollectionTransport::ask(ClientId client,
                               NodeId node,
                               const workloads::Request& request,
                               Done done) {
-    if (request.object == workloads::Object::value) {
+    if (request.object == workloads::Object::value || request.function == "local-read") {
         inner_->ask(client, node, request, std::move(done));
     } else if (offers_(native_)) {
         workloads::Request native = request;
@@ -23,6 +23,11 @@ void CollectionTransport::ask(ClientId client,
         const auto operation = std::make_shared<services::CollectionOperation>(keys_, request);
         carry_out(client, node, operation, operation->first(), done);
     }
+}
+
+std::string CollectionTransport::stored_key(const std::string& key) const {
+    const auto found = keys_.stored.find(key);
+    return found == keys_.stored.end() ? key : found->second;
 }
 
 void CollectionTransport::carry_out(ClientId client,

@@ -21,6 +21,8 @@ class CollectionTransport final : public ServiceTransport {
 
     void drop(ClientId client, NodeId node) override { inner_->drop(client, node); }
 
+    [[nodiscard]] std::string stored_key(const std::string& key) const override;
+
   private:
     void carry_out(ClientId client,
                    NodeId node,

@@ -43,7 +43,11 @@ void ReplicaTransport::ask(ClientId client,
             next(outcome);
         }
     };
-    route(client, node, request, std::move(heard));
+    workloads::Request routed = request;
+    if (request.function == "local-read") {
+        routed.key = inner_.stored_key(request.key);
+    }
+    route(client, node, routed, std::move(heard));
 }
 
 void ReplicaTransport::route(ClientId client,

@@ -42,6 +42,9 @@ class ServiceTransport {
 
     /// The client waits no longer. An answer that still comes is nobody's.
     virtual void drop(ClientId client, NodeId node) = 0;
+
+    /// Returns the service's key for a key of the history.
+    [[nodiscard]] virtual std::string stored_key(const std::string& key) const { return key; }
 };
 
 }  // namespace squall::harness::process
