@@ -239,6 +239,13 @@ Plan Planner::searched(std::uint64_t seed,
     if (std::ranges::count(plan.fault_classes, nemesis::upgrade_fault) > 0) {
         // An upgrade spans a whole run, and the previous version may lack any drawn setting.
         vary(plan);
+        // The few runs of a service would otherwise seldom reach all goals.
+        if (const auto goals = search_goals().missing_classes(); !goals.empty()) {
+            const std::string goal = Draws(seed, "search/goal").one_of(goals);
+            if (!std::ranges::contains(plan.fault_classes, goal)) {
+                plan.fault_classes.push_back(goal);
+            }
+        }
         draw_faults(plan);
         return plan;
     }

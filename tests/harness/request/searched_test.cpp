@@ -147,6 +147,10 @@ TEST(SearchedPlans, ASearchOfAnUpgradeNeedsTheMainClassesToo) {
 
     EXPECT_THAT(Planner(request, fixtures.machine).search_goals().missing_classes(),
                 ::testing::IsSupersetOf({"partition", "kill", "pause"}));
+    for (const Plan& plan : searched_plans(request)) {
+        EXPECT_THAT(plan.fault_classes,
+                    ::testing::Contains(::testing::AnyOf("partition", "kill", "pause", "power")));
+    }
 }
 
 TEST(SearchedPlans, GivenOptionsStayFixed) {

@@ -56,16 +56,16 @@ std::vector<std::string> ServiceSearch::waiting_workloads() const {
 search::Chain ServiceSearch::next_chain(std::uint64_t number) {
     const std::scoped_lock lock(mutex_);
     // A search may have only a few runs, so they take turns with the load and the first class.
-    search::Chain chain{.opening = goals_.missing_classes(),
-                        .capacity = capacity_,
-                        .heavy = number % 2 == 0,
-                        .ramps = number % 3 == 2};
+    search::Chain chain{
+        .opening = goals_.missing_classes(), .capacity = capacity_, .heavy = number % 2 == 0};
     if (const std::size_t count = chain.opening.size(); count > 0) {
         std::ranges::rotate(chain.opening,
                             chain.opening.end() - static_cast<std::ptrdiff_t>(number % count));
     }
     const std::vector<std::string> waiting = waiting_workloads();
     const std::vector<std::string>& all = goals_.workloads();
+    // While workloads wait, only these runs have registers, so half of them keep the other faults.
+    chain.ramps = number % (waiting.empty() ? 3 : 6) == 2;
     if (!waiting.empty()) {
         chain.workload = number % 3 == 2 ? all.front() : waiting[turn_++ % waiting.size()];
     } else if (number % 4 == 0) {
