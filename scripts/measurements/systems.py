@@ -262,6 +262,6 @@ def stale_etcd(*, first_seed: int = 1, searches: int = 10, runs: int = 5) -> Non
         for seed in range(first_seed, first_seed + 1000 * count, 1000):
             run = squall(f"run --system etcd {words}", seed=seed, out="run")
             failed = runner.checks(run.out) if run.code == 1 else []
-            found += bool({"linearizable", "claimed-order"} & set(failed))
+            found += bool({"linearizable", "claimed-order", "transactions"} & set(failed))
             runner.row(name, seed, f"{run.seconds:.0f} s", failed, run.keep(f"{name}-{seed}") if run.code else "")
         print(f"{name}: {found} of {count}")
