@@ -92,7 +92,7 @@ class Campaigns(unittest.TestCase):
 
     def test_a_timed_simulated_search_needs_the_main_faults(self):
         # No fault of a scripted run takes effect.
-        command = "sim --search --for 1s --seed 1 --nodes 3 --time-limit 1 --jobs 1"
+        command = "sim --search --for 1s --seed 1 --nodes 3 --jobs 1"
         self.assertRegex(record(command, "v"), r"(?s)exit 2.*the time ran out before any .*pause.* took effect")
         self.assertRegex(record(command + " --faults none", "v"), "exit 0")
 

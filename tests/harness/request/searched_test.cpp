@@ -136,7 +136,7 @@ TEST(SearchedPlans, TheAuditComparesTheWorkloadsKeysThroughAClientProgramToo) {
             .audit_workload_keys;
     };
 
-    EXPECT_TRUE(compares("raft-node-service"));
+    EXPECT_TRUE(compares(fixtures.folder + "/client_program.toml"));
     EXPECT_FALSE(compares(fixtures.folder + "/service.toml"));  // It has no local reads.
 }
 

@@ -90,6 +90,7 @@ TEST(ChainedPlan, DevotesAClusterToRampsOnlyIfElectionsAreFast) {
         .capacity = {.start = 1s, .rate = 3000}, .heavy = true, .ramps = true, .length_max = 100s};
     Scope scope = service_scope();
     scope.classes = {"partition", "kill", "ramp"};
+    scope.narrow_links = false;
     for (std::uint64_t seed = 1; seed <= 20; ++seed) {
         Plan first = slow_service_plan(seed);
         Chain plain = chain;
@@ -102,8 +103,9 @@ TEST(ChainedPlan, DevotesAClusterToRampsOnlyIfElectionsAreFast) {
         first.timing.election_max = 1s;
         const Plan plan = chain_plans(first, chain, scope);
         EXPECT_FALSE(plan.faults.empty());
-        EXPECT_TRUE(std::ranges::all_of(plan.faults,
-                                        [](const auto& fault) { return fault.name == "ramp"; }));
+        for (const nemesis::PlannedFault& fault : plan.faults) {
+            EXPECT_EQ(fault.name, "ramp") << seed << ": " << fault.shape;
+        }
         EXPECT_LE(plan.rate, 60);
         EXPECT_GE(plan.pinned_clients, plan.nodes);
     }
