@@ -1,5 +1,5 @@
 cmake_minimum_required(VERSION 4.4)
-project(squall VERSION 0.3.0 LANGUAGES CXX DESCRIPTION "Correctness testing for Raft")
+project(squall VERSION 0.4.0 LANGUAGES CXX DESCRIPTION "Correctness testing for Raft")
 
 # A project that takes Squall in (FetchContent, add_subdirectory) gets the libraries only, and no bugs in them.
 include(CMakeDependentOption)

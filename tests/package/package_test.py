@@ -177,10 +177,10 @@ class Installed(Case):
             "--bin", build / "single", "--", '"settings": {"syncs": [true]}', cwd=self.scratch)
 
     def check_versions(self, prefix):
-        for version in ("0.1", "0.1.0", "0.2", "0.3"):
+        for version in ("0.1", "0.1.0", "0.2", "0.3", "0.3.0", "0.4"):
             self.configure_project(prefix, f"find_package(squall {version} REQUIRED)")
-        for version in ("0.4", "1.0"):
-            with self.assertRaisesRegex(AssertionError, r"squallConfig.cmake, version: 0\.3\.0"):
+        for version in ("0.5", "1.0"):
+            with self.assertRaisesRegex(AssertionError, r"squallConfig.cmake, version: 0\.4\.0"):
                 self.configure_project(prefix, f"find_package(squall {version} REQUIRED)")
 
     def check_programs_of_users(self, programs):
