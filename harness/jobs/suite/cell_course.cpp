@@ -7,6 +7,7 @@
 #include <sstream>
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include "harness/run/deadlines.hpp"
 #include "harness/verdict/judge/run_tally.hpp"
@@ -61,6 +62,18 @@ bool are_valid_together(const Cell& cell, const std::vector<store::AttemptRow>& 
     };
     return (cell.tier == Tier::simulation && meet(average)) ||
            (cell.search ? meet(majority) : cell.tier == Tier::processes && meet(pooled));
+}
+
+/// Returns the main classes that some attempt lacked, and that no other supplied.
+std::set<std::string> untried_by_all(const std::vector<store::AttemptRow>& attempts) {
+    std::set<std::string> untried;
+    std::set<std::string> effective;
+    for (const store::AttemptRow& attempt : attempts) {
+        untried.merge(parts_of(attempt.measured.untried));
+        effective.merge(parts_of(attempt.measured.effective));
+    }
+    std::erase_if(untried, [&](const std::string& name) { return effective.contains(name); });
+    return untried;
 }
 
 }  // namespace
@@ -118,15 +131,27 @@ NextStep next_step(const Cell& cell,
     if (first || (!enough && fits)) {
         return Again{next_seed, left_s, cell.seeds_max == 0 ? 0 : cell.seeds_max - seeds};
     }
+    const std::set<std::string> untried = untried_by_all(attempts);
     if (verdict == "valid" || (verdict == "unknown" && are_valid_together(cell, attempts))) {
-        return store::CellEnd{store::CellState::done, "valid", note};
+        if (untried.empty()) {
+            return store::CellEnd{store::CellState::done, "valid", note};
+        }
+        verdict = "unknown";
+        reason = fmt::format(
+            "coverage: the time ran out before any {} took effect; raise the budget or "
+            "coverage_retries",
+            fmt::join(untried, " or "));
     }
     // A share may hold only one run, in which a fault can miss by chance. Further seeds can supply
     // coverage, but cannot decide a seed that is unknown for another reason.
     const double retry_s = std::max(longest_s, 1.0);
     if (verdict == "unknown" && only_coverage && !enough && completed <= limits.coverage_retries &&
         left.budget_s >= retry_s) {
-        return Again{next_seed, retry_s, cell.seeds_max == 0 ? 0 : cell.seeds_max - seeds};
+        // A slow program finishes one plan per attempt, so the retry aims at what is missing.
+        return Again{next_seed,
+                     retry_s,
+                     cell.seeds_max == 0 ? 0 : cell.seeds_max - seeds,
+                     fmt::format("{}", fmt::join(untried, ","))};
     }
     if (failures > 1) {
         reason += fmt::format(" (and {} more)", failures - 1);

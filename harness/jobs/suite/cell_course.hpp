@@ -31,6 +31,7 @@ struct Again {
     std::uint64_t first_seed = 0;
     double for_s = 0;
     std::uint64_t seeds_max = 0;  ///< 0: as many as fit.
+    std::string faults{};         ///< If not empty, it replaces the cell's `--faults`.
 };
 
 using NextStep = std::variant<Again, store::CellEnd>;

@@ -12,6 +12,19 @@ namespace {
 
 using Json = JsonFields::Json;
 
+std::set<std::string> read_classes(JsonFields& fields, const char* key) {
+    std::set<std::string> classes;
+    if (const Json* names = fields.find(key)) {
+        for (const Json& name : fields.array(key, *names)) {
+            if (!name.is_string()) {
+                fields.fail(key, "must be a list of strings");
+            }
+            classes.insert(name.get<std::string>());
+        }
+    }
+    return classes;
+}
+
 }  // namespace
 
 std::string to_json(const SweepSummary& summary) {
@@ -29,6 +42,10 @@ std::string to_json(const SweepSummary& summary) {
               {"simulated_s", summary.simulated_s},
               {"effective", summary.effective},
               {"fault_states", std::move(covered)}};
+    if (!summary.untried.empty()) {
+        json["untried"] = summary.untried;
+        json["lacks_only_untried"] = summary.lacks_only_untried;
+    }
     if (summary.missing_pairs) {
         json["missing_pairs"] = *summary.missing_pairs;
     }
@@ -72,14 +89,9 @@ SweepSummary sweep_from_json(const std::string& text, const std::string& name) {
     fields.read_unsigned("hollow", summary.hollow);
     fields.read_unsigned("ok_operations", summary.ok_operations);
     fields.read_number("simulated_s", summary.simulated_s, 0, 1e15);
-    if (const Json* names = fields.find("effective")) {
-        for (const Json& name_of_class : fields.array("effective", *names)) {
-            if (!name_of_class.is_string()) {
-                fields.fail("effective", "must be a list of strings");
-            }
-            summary.effective.insert(name_of_class.get<std::string>());
-        }
-    }
+    summary.effective = read_classes(fields, "effective");
+    summary.untried = read_classes(fields, "untried");
+    fields.read("lacks_only_untried", summary.lacks_only_untried);
     if (const Json* states = fields.find("fault_states"); states != nullptr && states->is_array()) {
         for (const Json& entry : *states) {
             if (!entry.is_object()) {

@@ -25,6 +25,9 @@ struct SweepSummary {
     std::string verdict;
     Coverage covered;
     std::set<std::string> effective;  ///< Fault classes that took effect in some seed.
+    /// The main classes that a timed simulated search still lacks.
+    std::set<std::string> untried{};
+    bool lacks_only_untried = false;  ///< With those classes, the search would be valid.
     /// Of a search: the pairs of features that no run had.
     std::optional<std::vector<std::string>> missing_pairs{};
     std::vector<checker::RuleStatus> rules{};  ///< Written, but not read back.

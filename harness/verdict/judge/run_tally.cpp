@@ -268,6 +268,12 @@ std::uint64_t RunTally::hollow() const {
     return uncovered + (supplied ? untraced : 0);
 }
 
+std::vector<std::string> RunTally::untried() const {
+    std::vector<std::string> missing = main_classes;
+    std::erase_if(missing, [this](const std::string& name) { return !lacks_class(*this, name); });
+    return missing;
+}
+
 std::string RunTally::gap() const {
     if (unrecovered > 0) {
         return fmt::format(
@@ -293,11 +299,9 @@ std::string RunTally::gap() const {
         const char* unit = policy.standard == Standard::search ? "runs" : "seeds";
         return fmt::format("{} of {} {} were undecided", unknown - excused, finished(), unit);
     }
-    std::vector<std::string> untried = main_classes;
-    std::erase_if(untried, [this](const std::string& name) { return !lacks_class(*this, name); });
-    if (!untried.empty()) {
+    if (const std::vector<std::string> missing = untried(); !missing.empty()) {
         return fmt::format("coverage: the time ran out before any {} took effect; raise --for",
-                           fmt::join(untried, " or "));
+                           fmt::join(missing, " or "));
     }
     switch (policy.standard) {
         case Standard::average:

@@ -98,6 +98,9 @@ struct RunTally {
     /// Returns the number of unknown runs that lack at most coverage, given the other runs' traces.
     [[nodiscard]] std::uint64_t hollow() const;
 
+    /// Returns the main classes that never took effect.
+    [[nodiscard]] std::vector<std::string> untried() const;
+
     /// Returns why the runs together miss the policy's standard, or an empty string.
     [[nodiscard]] std::string gap() const;
     [[nodiscard]] RunVerdict verdict() const;

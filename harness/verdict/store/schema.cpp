@@ -13,7 +13,7 @@
 namespace squall::harness::store {
 namespace {
 
-constexpr std::array<std::string_view, 3> all = {
+constexpr std::array<std::string_view, 4> all = {
     R"(
 CREATE TABLE suites (
     id INTEGER PRIMARY KEY,
@@ -98,6 +98,9 @@ ALTER TABLE attempts ADD COLUMN recovery_ms INTEGER NOT NULL DEFAULT -1;
 ALTER TABLE failures ADD COLUMN whole_signature TEXT NOT NULL DEFAULT '';
 ALTER TABLE failures ADD COLUMN shrunk INTEGER NOT NULL DEFAULT 0;
 UPDATE failures SET shrunk = 1 WHERE command LIKE '%/run/shrunk/plan.json%';
+)",
+    R"(
+ALTER TABLE attempts ADD COLUMN untried TEXT NOT NULL DEFAULT '';
 )"};
 
 std::int64_t number_of(Database& database, std::string_view question) {

@@ -29,8 +29,8 @@ std::vector<AttemptRow> SqliteStore::attempts(RowId suite) {
         database_,
         "SELECT a.id, a.cell, a.number, a.state, a.first_seed, a.seeds, a.ok_operations, "
         "a.verdict, a.reason, a.directory, a.started, a.duration_ms, a.bytes, a.program, "
-        "a.identity, a.undecided, a.hollow, a.effective, a.ops_per_s, a.recovery_ms FROM attempts "
-        "a "
+        "a.identity, a.undecided, a.hollow, a.effective, a.ops_per_s, a.recovery_ms, a.untried "
+        "FROM attempts a "
         "JOIN cells c ON c.id = a.cell WHERE c.suite = ? ORDER BY a.id");
     asked.bind(suite);
     std::vector<AttemptRow> rows;
@@ -57,6 +57,7 @@ std::vector<AttemptRow> SqliteStore::attempts(RowId suite) {
         row.measured.effective = asked.text();
         row.measured.ops_per_s = asked.number();
         row.measured.recovery_ms = asked.integer();
+        row.measured.untried = asked.text();
     }
     return rows;
 }
@@ -80,11 +81,11 @@ void SqliteStore::end_attempt(RowId attempt,
                               const AttemptEnd& end,
                               const std::optional<CellEnd>& cell_end) {
     Transaction transaction(database_);
-    Statement(
-        database_,
-        "UPDATE attempts SET state = 'ended', seeds = ?, ok_operations = ?, verdict = ?, "
-        "reason = ?, duration_ms = ?, bytes = ?, program = ?, identity = ?, undecided = ?, "
-        "hollow = ?, effective = ?, ops_per_s = ?, recovery_ms = ? WHERE id = ? AND state = 'open'")
+    Statement(database_,
+              "UPDATE attempts SET state = 'ended', seeds = ?, ok_operations = ?, verdict = ?, "
+              "reason = ?, duration_ms = ?, bytes = ?, program = ?, identity = ?, undecided = ?, "
+              "hollow = ?, effective = ?, ops_per_s = ?, recovery_ms = ?, untried = ? "
+              "WHERE id = ? AND state = 'open'")
         .run(signed_of(end.seeds),
              signed_of(end.ok_operations),
              end.verdict,
@@ -98,6 +99,7 @@ void SqliteStore::end_attempt(RowId attempt,
              end.measured.effective,
              end.measured.ops_per_s,
              end.measured.recovery_ms,
+             end.measured.untried,
              attempt);
     if (database_.changed() != 1) {
         throw Failure(fmt::format("attempt {} in the results store is not open", attempt));

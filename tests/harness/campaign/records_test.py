@@ -38,11 +38,11 @@ seeds = 3
 OWN_LINE = re.compile(r"\S|  (\d+ of \d+ (runs|seeds)|coverage: |runs: |too many|first void|only |no run|the time ran)")
 
 
-def record(command, script):
+def record(command, script, suite=SUITE):
     with tempfile.TemporaryDirectory() as name:
         folder = Path(name)
         (folder / "p.json").write_text(json.dumps({"squall_plan": 1, "seed": 1, "nodes": 1, "time_limit_ms": 1000}))
-        (folder / "s.toml").write_text(SUITE)
+        (folder / "s.toml").write_text(suite)
         (folder / "count").touch()
         done = subprocess.run([SQUALL, *command.split(), "--out", "o"], cwd=folder, text=True, capture_output=True,
                               env={**os.environ, "SQUALL_TEST_SCRIPT": script, "SQUALL_TEST_COUNTER": f"{name}/count"},
@@ -94,7 +94,13 @@ class Campaigns(unittest.TestCase):
         # No fault of a scripted run takes effect.
         command = "sim --search --for 1s --seed 1 --nodes 3 --jobs 1"
         self.assertRegex(record(command, "v"), r"(?s)exit 2.*the time ran out before any .*pause.* took effect")
+        self.assertRegex(record(f"{command} {SUMMARY}", "v"), r"(?s)exit 2.*verdict=unknown")
         self.assertRegex(record(command + " --faults none", "v"), "exit 0")
+
+    def test_a_simulated_search_in_a_suite_needs_the_main_faults(self):
+        suite = '[suite]\nname = "s"\nbudget = "1s"\njobs = 1\n[[matrix]]\nsearch = true\nnodes = [3]\n'
+        self.assertRegex(record("suite s.toml --seed 1 --store s.db", "v", suite),
+                         r"(?s)exit 2.*unknown: coverage: the time ran out before any kill or partition or pause")
 
     def test_a_run_that_misses_the_deadline_is_kept_and_not_excused(self):
         self.assertRegex(record("run --search --seeds 3 --for 9s --sweep-summary s.json " + SMALL, "vvh"),

@@ -83,6 +83,7 @@ TEST_F(Schema, EveryOlderStoreBecomesThisOne) {
         // What it did not write is not known.
         EXPECT_EQ(store->attempts(1).at(0).program, TestedProgram());
         EXPECT_EQ(store->attempts(1).at(0).measured.recovery_ms, -1);
+        EXPECT_EQ(store->attempts(1).at(0).measured.untried, "");
         EXPECT_FALSE(store->failures(9).at(0).failure.shrunk);
         EXPECT_TRUE(store->tested("nightly").empty());
     }

@@ -118,6 +118,33 @@ TEST(CellCourse, AShortAttemptSuppliesTheClassThatALongSimulatedSearchLacked) {
     EXPECT_EQ(std::get<CellEnd>(next(cell, attempts, 0)).verdict, "valid");
 }
 
+TEST(CellCourse, ASimulatedSearchNeedsEachMainClassInSomeAttempt) {
+    Cell cell = simulated();
+    cell.search = true;
+    std::vector attempts{ended("valid", seed, 1), ended("valid", seed + 1, 1)};
+    attempts.front().measured = {.effective = "kill", .untried = "partition+pause"};
+    attempts.back().measured = {.effective = "partition", .untried = "kill+pause"};
+
+    const auto end = std::get<CellEnd>(next(cell, attempts, 0));
+    EXPECT_EQ(end.verdict, "unknown");
+    EXPECT_TRUE(end.reason.contains("before any pause took effect")) << end.reason;
+
+    const NextStep retry =
+        next_step(cell, attempts, {.budget_s = 60}, seed, {.coverage_retries = 2});
+    EXPECT_EQ(std::get<Again>(retry).faults, "pause");
+
+    // An aimed attempt lacks nothing by its own account, but must supply the class.
+    attempts.push_back(ended("valid", seed + 2, 1));
+    EXPECT_EQ(std::get<CellEnd>(next(cell, attempts, 0)).verdict, "unknown");
+    attempts.back().measured.effective = "pause";
+    EXPECT_EQ(std::get<CellEnd>(next(cell, attempts, 0)).verdict, "valid");
+
+    // Pooling the operations of thin attempts does not excuse it.
+    attempts.back().measured.effective.clear();
+    attempts.front().verdict = "unknown";
+    EXPECT_EQ(std::get<CellEnd>(next(cell, attempts, 0)).verdict, "unknown");
+}
+
 TEST(CellCourse, SoManyFailuresAreEnough) {
     const std::vector<AttemptRow> failures = {
         ended("invalid", seed, 7), ended("invalid", seed + 7, 1), ended("invalid", seed + 8, 1)};

@@ -132,9 +132,7 @@ class CampaignLoop {
                                       : *named;
                 tally_.pools_classes = true;
             }
-            // The reader of a summary pools several commands, and judges their coverage itself.
-            if (options_.search && options_.time && options_.runs == unlimited_runs &&
-                options_.summary.empty()) {
+            if (options_.search && options_.time && options_.runs == unlimited_runs) {
                 tally_.main_classes = main_classes_of(campaign);
             }
         }

@@ -150,17 +150,23 @@ suite::SweepSummary summary_of(const Campaign& campaign,
     // Version 1 of the format calls a simulated sweep invalid if a void run ended it.
     const bool bad =
         campaign.executor.deterministic() && campaign.options.repeat == 0 && tally.voids > 0;
-    return {.first_seed = campaign.first_seed,
-            .seeds = std::max<std::uint64_t>(tally.runs + wasted, tally.failed ? 1 : 0),
-            .unknown = tally.unknown + wasted,
-            .hollow = tally.hollow() + wasted - tally.unrecovered,
-            .ok_operations = tally.ok_operations,
-            .simulated_s = history::to_seconds(tally.elapsed),
-            .verdict = to_string(bad ? RunVerdict::invalid : tally.verdict()),
-            .covered = effort.covered,
-            .effective = tally.effective,
-            .rules = tally.rules,
-            .note = tally.joined_notes()};
+    RunTally otherwise = tally;
+    otherwise.main_classes.clear();
+    const std::vector<std::string> untried = tally.untried();
+    return {
+        .first_seed = campaign.first_seed,
+        .seeds = std::max<std::uint64_t>(tally.runs + wasted, tally.failed ? 1 : 0),
+        .unknown = tally.unknown + wasted,
+        .hollow = tally.hollow() + wasted - tally.unrecovered,
+        .ok_operations = tally.ok_operations,
+        .simulated_s = history::to_seconds(tally.elapsed),
+        .verdict = to_string(bad ? RunVerdict::invalid : tally.verdict()),
+        .covered = effort.covered,
+        .effective = tally.effective,
+        .untried = {untried.begin(), untried.end()},
+        .lacks_only_untried = !untried.empty() && !bad && otherwise.verdict() == RunVerdict::valid,
+        .rules = tally.rules,
+        .note = tally.joined_notes()};
 }
 
 }  // namespace squall::harness::campaign

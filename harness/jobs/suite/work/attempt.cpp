@@ -86,6 +86,11 @@ void read_files(const AttemptOrder& order, store::AttemptEnd& end) {
         end.measured.undecided = summary.unknown;
         end.measured.hollow = summary.hollow;
         end.measured.effective = fmt::format("{}", fmt::join(summary.effective, "+"));
+        end.measured.untried = fmt::format("{}", fmt::join(summary.untried, "+"));
+        if (end.verdict == "unknown" && summary.lacks_only_untried) {
+            end.verdict =
+                "valid";  // The cell needs those classes, but any attempt may supply them.
+        }
         if (end.verdict == "unknown") {
             end.reason = fmt::format(
                 "{} of {} seeds were undecided, for example: ", summary.unknown, summary.seeds);
@@ -210,6 +215,9 @@ std::vector<std::string> arguments_of(const AttemptOrder& order, double cell_tim
     }
     if (cell.search) {
         add({"--search"});
+    }
+    if (!order.what.faults.empty()) {
+        asked.erase("faults").add("faults", order.what.faults);
     }
     asked.add("seed", std::to_string(order.what.first_seed));
     std::ranges::copy(request::command_line(asked), std::back_inserter(arguments));
