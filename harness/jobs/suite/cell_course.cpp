@@ -145,9 +145,10 @@ NextStep next_step(const Cell& cell,
     // A share may hold only one run, in which a fault can miss by chance. Further seeds can supply
     // coverage, but cannot decide a seed that is unknown for another reason.
     const double retry_s = std::max(longest_s, 1.0);
+    // A slow simulation finishes one plan per attempt, so its retry aims at the missing classes. It
+    // takes seconds, and may exceed the budget: otherwise the last such cell would be unknown.
     if (verdict == "unknown" && only_coverage && !enough && completed <= limits.coverage_retries &&
-        left.budget_s >= retry_s) {
-        // A slow program finishes one plan per attempt, so the retry aims at what is missing.
+        (left.budget_s >= retry_s || !untried.empty())) {
         return Again{next_seed,
                      retry_s,
                      cell.seeds_max == 0 ? 0 : cell.seeds_max - seeds,

@@ -129,8 +129,7 @@ TEST(CellCourse, ASimulatedSearchNeedsEachMainClassInSomeAttempt) {
     EXPECT_EQ(end.verdict, "unknown");
     EXPECT_TRUE(end.reason.contains("before any pause took effect")) << end.reason;
 
-    const NextStep retry =
-        next_step(cell, attempts, {.budget_s = 60}, seed, {.coverage_retries = 2});
+    const NextStep retry = next_step(cell, attempts, {}, seed, {.coverage_retries = 2});
     EXPECT_EQ(std::get<Again>(retry).faults, "pause");
 
     // An aimed attempt lacks nothing by its own account, but must supply the class.
