@@ -99,11 +99,11 @@ class WiredCluster final : public ProcessCluster, private FaultSurface {
             }
             disks_.add(node, directory);
             if (bends_clocks(plan)) {
-                // The nodes of a service may also enter one for their image.
-                const bool in_user_namespace = plan.has(Ability::namespaces) && ::geteuid() != 0;
+                // An ordinary user's networks, disks and images each need a user namespace, and
+                // descriptors cannot be opened across its border.
+                const bool needs_file = ::geteuid() != 0;
                 clocks_.emplace(
-                    node,
-                    std::make_unique<ClockControl>(in_user_namespace ? directory + "/clock" : ""));
+                    node, std::make_unique<ClockControl>(needs_file ? directory + "/clock" : ""));
             }
             const auto& [entry, added] =
                 nodes_.emplace(node,

@@ -333,6 +333,13 @@ class Users(AsUser):
             self.expect(0, flags, "syncs stuck", command=command, env={"SQUALL_FUSE": way})
             self.assertNotIn("fuse.squall", self.mounts.read_text())
 
+    def test_the_clock_of_a_node_with_a_disk_changes_for_an_ordinary_user(self):
+        command = self.command_of_user()
+        shutil.copy(SQUALL.parent / "libsquall_clock.so", self.directory)
+        clock = {"name": "clock", "shape": "strobe", "at_ms": 300, "duration_ms": 800, "draw": 1}
+        self.expect(0, self.plan([clock, power(1500)], nodes=1), command=command)
+        self.assertGreater(self.effect("clock")["clock_changes"], 0)
+
     def test_a_refused_mount_point_leads_to_the_fallback_or_to_unknown(self):
         command = self.command_of_user()
         helper = shutil.which("fusermount3")
