@@ -134,7 +134,10 @@ class Briefly(Sample):
         found = self.squall(0, "bisect 2.0.0 2.0.1 --plan plan.json --library library")
         self.assertRegex(found, r"first bad commit: \w+ .*2\.0\.1")
         compare = "compare --system sample --library library --plan plan.json --shrink-budget 0.1s"
-        self.assertIn("a planted bug", self.squall(1, f"{compare} --base 2.0.0 --patch 2.0.1"))
+        compared = self.squall(1, f"{compare} --base 2.0.0 --patch 2.0.1")
+        self.assertIn("a planted bug", compared)
+        self.assertNotIn("the same commit", compared)
+        self.assertIn("the same commit", self.squall(2, f"{compare} --base 2.0.1 --patch HEAD"))
         write_library(self.library, "broken", {})
         self.assertIn("cannot be built with the library in", self.sample(3, "--library library"))
 

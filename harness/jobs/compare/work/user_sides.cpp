@@ -95,6 +95,13 @@ void build_revision(const CompareOptions& options,
         file ? checkout.commit("--base", options.base)
              : checkout.commit(fmt::format("--{}", side.role), side.revision);
     (patch ? session.found.patch : session.found.base).commit = file ? "" : commit.id;
+    if (patch && !file && commit.id == session.found.base.commit &&
+        options.base_settings == options.patch_settings && options.base_command.empty()) {
+        session.found.remarks.emplace_back(
+            "the base and the patch are the same commit; to compare uncommitted changes, run "
+            "git diff > my.patch, and pass --patch my.patch");
+        remark("squall: warning: {}\n", session.found.remarks.back());
+    }
     remark("squall: building the {}, {}\n", side.role, side.revision);
     if (const auto output =
             checkout.build(commit, build_command(options, checkout), file ? side.revision : "")) {
