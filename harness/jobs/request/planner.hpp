@@ -38,6 +38,10 @@ class Planner {
     /// Returns no goals except for a service on real processes.
     [[nodiscard]] SearchGoals search_goals() const;
 
+    /// Returns those of partition, kill and pause that apply to a search from this seed. A service
+    /// on real processes has `search_goals` instead.
+    [[nodiscard]] std::vector<std::string> main_classes(std::uint64_t first_seed) const;
+
     /// Returns the scope of a simulated search, which keeps a given cluster size and given faults.
     [[nodiscard]] search::Scope simulated_scope() const;
 

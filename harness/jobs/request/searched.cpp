@@ -1,5 +1,6 @@
 // Fits the search's short plans to the system and the options of a request.
 #include <algorithm>
+#include <set>
 
 #include "harness/jobs/request/plan_check.hpp"
 #include "harness/jobs/request/planner.hpp"
@@ -224,6 +225,31 @@ SearchGoals Planner::search_goals() const {
     }
     workloads.insert(workloads.begin(), common_.workload);
     return {std::move(classes), std::move(workloads)};
+}
+
+std::vector<std::string> Planner::main_classes(std::uint64_t first_seed) const {
+    if (common_.has(Ability::namespaces) && request_.tier == Tier::processes) {
+        return {};
+    }
+    const search::Scope scope =
+        like_real() ? search::Scope{.real_time = true,
+                                    .classes = searched_classes(
+                                        request_, {common_, request_.tier, *machine_})}
+                    : simulated_scope();
+    std::set<std::string> classes;
+    // A drawn size or setting can exclude a class from one plan, though not from the search.
+    constexpr std::uint64_t samples = 8;
+    for (std::uint64_t i = 0; i < (drawn_ ? samples : 1); ++i) {
+        const Plan sample = drawn_ ? plan(first_seed + i) : common_;
+        const DeclaredLimits& limits = sample.declared_limits;
+        for (const std::string& name : search::usable_classes(sample, scope)) {
+            if (name == "pause" || (name == "partition" && sample.nodes > 1) ||
+                (name == "kill" && !limits.log_in_memory && !limits.minority_restarts)) {
+                classes.insert(name);
+            }
+        }
+    }
+    return {classes.begin(), classes.end()};
 }
 
 Plan Planner::searched(std::uint64_t seed,

@@ -131,7 +131,9 @@ NextStep next_step(const Cell& cell,
     if (first || (!enough && fits)) {
         return Again{next_seed, left_s, cell.seeds_max == 0 ? 0 : cell.seeds_max - seeds};
     }
-    const std::set<std::string> untried = untried_by_all(attempts);
+    // As with --seeds, a cell that has run all the plans that it asked for needs no more.
+    const bool complete = cell.seeds_max != 0 && seeds >= cell.seeds_max;
+    const auto untried = complete ? std::set<std::string>() : untried_by_all(attempts);
     if (verdict == "valid" || (verdict == "unknown" && are_valid_together(cell, attempts))) {
         if (untried.empty()) {
             return store::CellEnd{store::CellState::done, "valid", note};
@@ -145,10 +147,11 @@ NextStep next_step(const Cell& cell,
     // A share may hold only one run, in which a fault can miss by chance. Further seeds can supply
     // coverage, but cannot decide a seed that is unknown for another reason.
     const double retry_s = std::max(longest_s, 1.0);
-    // A slow simulation finishes one plan per attempt, so its retry aims at the missing classes. It
-    // takes seconds, and may exceed the budget: otherwise the last such cell would be unknown.
+    // A slow system finishes one plan per attempt, so the retry aims at the missing classes. A
+    // simulated one takes seconds, and may exceed the budget, or the last such cell would be
+    // unknown.
     if (verdict == "unknown" && only_coverage && !enough && completed <= limits.coverage_retries &&
-        (left.budget_s >= retry_s || !untried.empty())) {
+        (left.budget_s >= retry_s || (!untried.empty() && cell.tier == Tier::simulation))) {
         return Again{next_seed,
                      retry_s,
                      cell.seeds_max == 0 ? 0 : cell.seeds_max - seeds,

@@ -25,7 +25,7 @@ struct SweepSummary {
     std::string verdict;
     Coverage covered;
     std::set<std::string> effective;  ///< Fault classes that took effect in some seed.
-    /// The main classes that a timed simulated search still lacks.
+    /// The main classes that a timed search still lacks.
     std::set<std::string> untried{};
     bool lacks_only_untried = false;  ///< With those classes, the search would be valid.
     /// Of a search: the pairs of features that no run had.

@@ -212,6 +212,9 @@ RunRank RunTally::add(const Results& results) {
     }
     ignored_violations.merge(harness::ignored_violations(results.checks));
     effective.merge(effective_classes(results));
+    if (results.find_check(unused_links_check) != nullptr) {
+        std::erase(main_classes, "partition");
+    }
     const bool wrote = results.basis && results.basis->serving.with_writes > 0;
     // Reads alone prove little.
     ok_operations += plan.audit && results.basis && !wrote ? 0 : results.operations.ok;

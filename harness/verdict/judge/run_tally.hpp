@@ -79,8 +79,7 @@ struct RunTally {
     /// The first of each kind of Results::caveats, by its text without digits and files.
     std::map<std::string, std::string> caveats = {};
     SearchGoals goals = {};
-    /// Classes without which a simulated search is too short. A slow host may finish only a few
-    /// runs.
+    /// Classes without which a search is too short. A slow system may finish only a few runs.
     std::vector<std::string> main_classes = {};
     std::uint64_t ok_operations_max = 0;
 

@@ -84,7 +84,7 @@ struct Measured {
     std::string effective;          ///< Fault classes that took effect: "kill+pause". On processes.
     double ops_per_s = 0;           ///< On processes.
     std::int64_t recovery_ms = -1;  ///< From healing to the first success; -1: not known.
-    std::string untried{};  ///< Main classes that a simulated search lacks, joined likewise.
+    std::string untried{};          ///< Main classes that a search lacks, joined likewise.
 };
 
 struct AttemptRow {

@@ -95,10 +95,16 @@ class Campaigns(unittest.TestCase):
         command = "sim --search --for 1s --seed 1 --nodes 3 --jobs 1"
         self.assertRegex(record(command, "v"), r"(?s)exit 2.*the time ran out before any .*pause.* took effect")
         self.assertRegex(record(f"{command} {SUMMARY}", "v"), r"(?s)exit 2.*verdict=unknown")
+        self.assertRegex(record(command + " --seeds 1000000000", "v"), "exit 2")
         self.assertRegex(record(command + " --faults none", "v"), "exit 0")
+        self.assertRegex(record("sim --search --for 1h --seeds 2 --seed 1 --nodes 3", "v"), "exit 0")
+
+    def test_a_timed_search_of_processes_needs_the_main_faults(self):
+        self.assertRegex(record("run --search --for 2s --seed 1 --nodes 3 --jobs 1", "v"),
+                         r"(?s)exit 2.*the time ran out before any kill or partition or pause took effect")
 
     def test_a_simulated_search_in_a_suite_needs_the_main_faults(self):
-        suite = '[suite]\nname = "s"\nbudget = "1s"\njobs = 1\n[[matrix]]\nsearch = true\nnodes = [3]\n'
+        suite = '[suite]\nname = "s"\nbudget = "5s"\njobs = 1\n[[matrix]]\nsearch = true\nnodes = [3]\n'
         self.assertRegex(record("suite s.toml --seed 1 --store s.db", "v", suite),
                          r"(?s)exit 2.*unknown: coverage: the time ran out before any kill or partition or pause")
 

@@ -132,6 +132,14 @@ TEST(CellCourse, ASimulatedSearchNeedsEachMainClassInSomeAttempt) {
     const NextStep retry = next_step(cell, attempts, {}, seed, {.coverage_retries = 2});
     EXPECT_EQ(std::get<Again>(retry).faults, "pause");
 
+    Cell real = on_processes();
+    real.search = true;
+    EXPECT_EQ(
+        std::get<CellEnd>(next_step(real, attempts, {}, seed, {.coverage_retries = 2})).verdict,
+        "unknown");
+    real.seeds_max = 2;
+    EXPECT_EQ(std::get<CellEnd>(next(real, attempts, 0)).verdict, "valid");
+
     // An aimed attempt lacks nothing by its own account, but must supply the class.
     attempts.push_back(ended("valid", seed + 2, 1));
     EXPECT_EQ(std::get<CellEnd>(next(cell, attempts, 0)).verdict, "unknown");

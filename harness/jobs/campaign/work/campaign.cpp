@@ -89,21 +89,6 @@ std::vector<std::string> classes_to_hit(const request::Planner& planner, bool se
     return required;
 }
 
-/// Returns the main fault classes that surely apply to the system in a simulated search.
-std::vector<std::string> main_classes_of(const Campaign& campaign) {
-    const Plan plan = campaign.planner.plan(campaign.first_seed);
-    const DeclaredLimits& limits = plan.declared_limits;
-    const bool partitions = plan.nodes > 1;
-    const bool kills = !limits.log_in_memory && !limits.minority_restarts;
-    std::vector<std::string> classes =
-        search::usable_classes(plan, campaign.planner.simulated_scope());
-    std::erase_if(classes, [&](const std::string& name) {
-        return name != "pause" && (name != "partition" || !partitions) &&
-               (name != "kill" || !kills);
-    });
-    return classes;
-}
-
 struct FinishedRun {
     std::uint64_t number = 0;
     Results results;
@@ -132,9 +117,9 @@ class CampaignLoop {
                                       : *named;
                 tally_.pools_classes = true;
             }
-            if (options_.search && options_.time && options_.runs == unlimited_runs) {
-                tally_.main_classes = main_classes_of(campaign);
-            }
+        }
+        if (options_.search && options_.time) {
+            tally_.main_classes = campaign.planner.main_classes(campaign.first_seed);
         }
         if (options_.time) {
             meter_.until = options_.begun + *options_.time;
@@ -167,6 +152,9 @@ class CampaignLoop {
             settle_known_example();
         }
         tally_.failed |= groups_ != nullptr && groups_->failed();
+        if (tally_.finished() >= options_.runs) {
+            tally_.main_classes.clear();  // The user asked for so few plans.
+        }
         effort_.cpu_seconds = processor_seconds() - cpu_before;
         effort_.seconds = experiment::seconds_since(options_.begun);
         effort_.interrupted = interruptions_ > 0;

@@ -150,9 +150,9 @@ suite::SweepSummary summary_of(const Campaign& campaign,
     // Version 1 of the format calls a simulated sweep invalid if a void run ended it.
     const bool bad =
         campaign.executor.deterministic() && campaign.options.repeat == 0 && tally.voids > 0;
-    RunTally otherwise = tally;
-    otherwise.main_classes.clear();
     const std::vector<std::string> untried = tally.untried();
+    RunTally otherwise = tally;
+    otherwise.effective.insert_range(untried);
     return {
         .first_seed = campaign.first_seed,
         .seeds = std::max<std::uint64_t>(tally.runs + wasted, tally.failed ? 1 : 0),

@@ -96,6 +96,7 @@ void read_files(const AttemptOrder& order, store::AttemptEnd& end) {
                 "{} of {} seeds were undecided, for example: ", summary.unknown, summary.seeds);
         } else if (end.verdict == "valid") {
             end.reason = summary.note;
+            return;
         }
     }
     if (!exists(run + "/results.json")) {
@@ -217,7 +218,8 @@ std::vector<std::string> arguments_of(const AttemptOrder& order, double cell_tim
         add({"--search"});
     }
     if (!order.what.faults.empty()) {
-        asked.erase("faults").add("faults", order.what.faults);
+        // The aimed classes have no power loss, which --strict-names requires.
+        asked.erase("strict-names").erase("faults").add("faults", order.what.faults);
     }
     asked.add("seed", std::to_string(order.what.first_seed));
     std::ranges::copy(request::command_line(asked), std::back_inserter(arguments));

@@ -208,6 +208,7 @@ void SuiteWork::on_exit(std::uint32_t ordinal, const SuiteTaskEnd& end) {
     } else if (const auto* again = std::get_if<suite::Again>(&next)) {
         suite::Again what = *again;
         if (ended.verdict == "void") {
+            what.faults = task.what.faults;
             // A shorter sweep would pass without reaching the seed that made this one void.
             what.for_s = std::max(
                 what.for_s,
