@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""late_store.py TRANSPORT honest|lying [HOST PORT]: one node that delays its third read of the workload by a second."""
+"""late_store.py TRANSPORT honest|lying [HOST PORT]: one node that delays its third read of the workload by 1.7 s."""
 import http.server
 import itertools
 import json
@@ -10,12 +10,13 @@ import urllib.request
 
 transport, habit, *address = sys.argv[1:]
 store, reads, lock = {}, itertools.count(1), threading.Lock()
+opener = urllib.request.build_opener(urllib.request.ProxyHandler({}))
 
 
 def read(key):
     value = store.get(key)
     if "probe" not in str(key) and next(reads) == 3:
-        time.sleep(1)
+        time.sleep(1.7)
         return -7 if habit == "lying" else value
     return value
 
@@ -47,7 +48,6 @@ def client(request):
         return answer
     url = f"http://{request['address']}/{request['key']}" + (f"/{request['value']}" if request["op"] == "write" else "")
     try:
-        opener = urllib.request.build_opener(urllib.request.ProxyHandler({}))
         return answer | {"value": opener.open(url, timeout=request["timeout_ms"] / 1000).read().decode() or None}
     except OSError:
         return answer | {"type": "info"}

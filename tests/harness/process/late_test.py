@@ -23,8 +23,9 @@ class Late(unittest.TestCase):
         directory = Path(self.enterContext(tempfile.TemporaryDirectory(prefix="squall-late-")))
         (directory / "s.toml").write_text(NODE + client)
         flags = "--nodes 1 --concurrency 2 --faults none --rate 30 --keys 1 --time-limit 1 --seed 1 --min-ok 20"
+        # With a shorter timeout, slow starts of client programs would be late too, and Squall awaits only a few.
         for habit, code in (("honest", 0), ("lying", 1)):
-            done = subprocess.run([SQUALL, "run", *flags.split(), "--operation-timeout", "0.5", "--out", habit,
+            done = subprocess.run([SQUALL, "run", *flags.split(), "--operation-timeout", "1.5", "--out", habit,
                                    *system(habit)], cwd=directory, text=True, capture_output=True, check=False)
             self.assertEqual(done.returncode, code, done.stdout + done.stderr)
             basis = json.loads((directory / habit / "results.json").read_text())["basis"]
