@@ -74,15 +74,25 @@ def regions(data: Reader, names: list[str], firsts: list[int]) -> Iterator[tuple
             yield (file, line, left, line + height, right), add(Counter(), term, 1)
 
 
-def table(program: bytes, llvm: int) -> str:
-    found = sections(program)
+def first_counters(found: dict[bytes, tuple[int, bytes]]) -> dict[tuple[int, int], list[int]]:
+    """Returns the first counter of each compiled copy, by the function's name and version.
+
+    New versions of LLVM add fields to these records. Only the right size makes each one point at a counter.
+    """
     (address, functions), (base, counters) = found[b"__llvm_prf_data"], found[b"__llvm_prf_cnts"]
-    firsts: dict[tuple[int, int], list[int]] = defaultdict(list)
-    for offset in range(0, len(functions), 64 if llvm >= 18 else 48):
-        name, version, distance = struct.unpack_from("<QQq", functions, offset)
-        first = (address + offset + distance - base) // 8
-        assert 0 <= first < len(counters) // 8, "this LLVM has another format"
-        firsts[name, version].append(first)
+    for size in (size for size in range(48, 129, 8) if len(functions) % size == 0):
+        firsts: dict[tuple[int, int], list[int]] = defaultdict(list)
+        for offset in range(0, len(functions), size):
+            name, version, distance = struct.unpack_from("<QQq", functions, offset)
+            firsts[name, version].append((address + offset + distance - base) // 8)
+        if all(0 <= first < len(counters) // 8 for copies in firsts.values() for first in copies):
+            return firsts
+    raise AssertionError("this LLVM has another format")
+
+
+def table(program: bytes) -> str:
+    found = sections(program)
+    firsts = first_counters(found)
     names = {int.from_bytes(hashlib.md5(data, usedforsecurity=False).digest()[:8], "little"): file_names(data)
              for _, data in Reader(found[b"__llvm_covmap"][1]).records("<4I")}
     mappings = {(name, version): (Reader(data), names[unit])
@@ -103,7 +113,7 @@ def table(program: bytes, llvm: int) -> str:
     return "".join(rows)
 
 
-def append_table(program: Path, llvm: int) -> None:
-    text = table(program.read_bytes(), llvm).encode()
+def append_table(program: Path) -> None:
+    text = table(program.read_bytes()).encode()
     with program.open("ab") as file:
         file.write(text + struct.pack("<Q", len(text)))

@@ -1,6 +1,8 @@
 """build-rust, and the systems that it builds from crates.io: crates_test.py SQUALL [CASE...]"""
 import json
 import os
+import re
+import runpy
 import shutil
 import subprocess
 import sys
@@ -99,6 +101,15 @@ class RustBuild(Sample):
         first, again, *others = map(json.loads, subprocess.check_output([self.folder / "entropy"]).splitlines())
         self.assertEqual(first, again)
         self.assertEqual(len({number for drawn in (first, *others) for number in drawn}), 16)
+
+    def test_the_coverage_format_of_this_compiler_is_understood(self) -> None:
+        self.write("lines.rs", "fn one() {}\nfn two() {}\nfn main() { one(); two() }\n")
+        done = self.run_build("rustc", "-Cinstrument-coverage", f"--remap-path-prefix={self.folder}=.", "lines.rs")
+        if "profiler_builtins" in done.stderr:
+            self.skipTest("this rustc has no profiler")
+        table = runpy.run_path(str(ROOT / "hosts/sdk/rust_coverage.py"))["table"]
+        lines = dict(re.findall(r"DA:(\d+),\+(\d+)\n", table((self.folder / "lines").read_bytes())))
+        self.assertEqual((sorted(lines), sorted(lines.values())), (["1", "2", "3"], ["0", "1", "2"]))
 
 
 class FromCratesIo(Sample):
