@@ -403,6 +403,8 @@ std::string issue_text(const Results& results,
     }
     out += quote_section("Where to look", clue_lines(results));
     out += how_it_happened(story, "");
+    // The short story ends at the violation, and may begin after the fault that caused it.
+    append(out, every_fault(material.events, material.names));
     std::vector<std::string> losses = results.remarks;
     std::erase_if(losses, [](const std::string& remark) {
         return !remark.starts_with("the power loss at ") &&

@@ -194,7 +194,8 @@ std::string unwritten_zero(std::span<const history::Event> events) {
 }
 
 /// Quotes the error that one node alone gave again and again until the end of an outage. The errors
-/// of the others usually only refer to that node.
+/// of the others usually only refer to that node, and a burst within one election timeout is
+/// normal.
 std::string leaders_refusal(const Results& results, const NodeNames& names) {
     constexpr std::uint64_t repetitions_min = 10;
     const NodeQuote* best = nullptr;
@@ -205,6 +206,7 @@ std::string leaders_refusal(const Results& results, const NodeNames& names) {
         });
         if (own && quote.count >= repetitions_min &&
             quote.last >= results.elapsed - results.plan.recovery_bound / 2 &&
+            quote.last - quote.first >= results.plan.timing.election_max &&
             (best == nullptr || quote.count > best->count)) {
             best = &quote;
         }

@@ -151,7 +151,9 @@ Later what_became_of(const Operation& write,
                      const Operation& answer,
                      std::span<const Operation> operations,
                      Duration patience) {
-    if (write.function == "append" && answer.result.as_list() != nullptr) {
+    // A list without elements may read as nil.
+    if (write.function == "append" &&
+        (answer.result.as_list() != nullptr || answer.result == Value())) {
         return what_became_of_element(write, answer, operations);
     }
     const std::optional<Value> value = written(write);

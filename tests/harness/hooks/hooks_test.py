@@ -305,6 +305,7 @@ class Owners(Service):
         for file in filter(Path.is_file, elsewhere.rglob("*")):
             self.assertNotIn("pin-4711", file.read_text(), file)
         self.assertIn("skipped a tombstone", (elsewhere / "squall-bundle/issue.md").read_text())
+        self.assertIn("| restart |", (elsewhere / "squall-bundle/issue.md").read_text())
         (self.directory / "hooked_store.py").unlink()
         replay = subprocess.run([elsewhere / "squall-bundle/replay"], env=os.environ | {"SQUALL": str(SQUALL)},
                                 capture_output=True, text=True, check=False)

@@ -47,6 +47,20 @@ TEST(Headline, SaysWhatUsersSufferAndWhichNodeDidWhat) {
               "Stale read: n2 served a read from its local state, although it was not the leader");
 }
 
+TEST(Headline, QuotesAnErrorOnlyIfItPersisted) {
+    Results results = failed({violated("progress")});
+    results.elapsed = seconds(20);
+    results.error_responses = {
+        {.node = 2, .text = "busy", .count = 50, .first = seconds(10), .last = seconds(20)}};
+    Evidence evidence;
+    evidence.property = "progress";
+    evidence.state = "no write succeeded after healing";
+
+    EXPECT_TRUE(sentence(results, evidence).ends_with("n2 kept responding \"busy\""));
+    results.error_responses.front().first = seconds(20);
+    EXPECT_FALSE(sentence(results, evidence).contains("busy"));
+}
+
 TEST(Headline, BeginsWithTheCauseWhereOnlyTracesShowIt) {
     const Results results = failed({violated("vote-once")});
     Evidence evidence;

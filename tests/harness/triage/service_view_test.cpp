@@ -115,6 +115,18 @@ TEST_F(Served, AWriteThatAnotherReadReturnsIsNotGone) {
     EXPECT_EQ(what_became_of(write, answer, operations, {}), Later::seen);
 }
 
+TEST_F(Served, AnElementMayReturnAfterItsListReadAsNil) {
+    const Operation append = ok("append", 1, 4);
+    ok("read", 1, 0);
+    operations.back().result = history::Value();
+    const Operation answer = operations.back();
+    EXPECT_EQ(what_became_of(append, answer, operations, {}), Later::unknown);
+
+    ok("read", 1, 0);
+    operations.back().result = history::Value::List{append.argument};
+    EXPECT_EQ(what_became_of(append, answer, operations, {}), Later::seen);
+}
+
 TEST_F(Served, ALateAnswerIsNoSecondLeader) {
     writes(1, 100);
     writes(2, 2);
