@@ -128,6 +128,9 @@ class Page {
             group.nodes == 0 ? "" : std::to_string(group.nodes),
             escape_markup(group.faults),
             group.cells.size());
+        if (const std::string known = known_defect_words(entry); !known.empty()) {
+            add("<p>Note: {}</p>\n", escape_markup(known));
+        }
         add("<pre>{}</pre>\n<p>{}{}{}</p></div>\n",
             escape_markup(group.command),
             reports_of(group),

@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include "harness/verdict/report/basis_rows.hpp"
 #include "harness/verdict/report/words.hpp"
 
 namespace squall::harness::suite {
@@ -26,6 +27,15 @@ std::string origin_words(const SuiteGroup& group) {
         text += fmt::format(", {} between", report::counted(*group.commits, "commit"));
     }
     return text;
+}
+
+std::string known_defect_words(const SuiteGroup& entry) {
+    if (entry.known_defect.empty() || !entry.quarantined.empty()) {
+        return "";
+    }
+    return fmt::format("{}{} A [[quarantine]] entry with known = true excuses all such defects.",
+                       report::known_defect_note,
+                       entry.known_defect);
 }
 
 }  // namespace squall::harness::suite

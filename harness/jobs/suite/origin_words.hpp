@@ -11,4 +11,7 @@ namespace squall::harness::suite {
 /// was seen last. Empty: no version is known.
 [[nodiscard]] std::string origin_words(const SuiteGroup& group);
 
+/// Returns the known defect that a group matches and how to excuse it, unless it is quarantined.
+[[nodiscard]] std::string known_defect_words(const SuiteGroup& entry);
+
 }  // namespace squall::harness::suite

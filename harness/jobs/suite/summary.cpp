@@ -104,6 +104,11 @@ std::string verdict_of(const std::vector<CellLine>& cells) {
     return verdict;
 }
 
+std::string known_defect_in(const nlohmann::json& evidence) {
+    const bool labelled = evidence.contains("known") && evidence.at("known").is_string();
+    return labelled ? evidence.at("known").get<std::string>() : "";
+}
+
 bool applies_to(const Quarantine& entry, const std::string& cell, const std::string& today) {
     // Days in this form compare like their texts.
     return (entry.until.empty() || entry.until >= today) && matches(entry.cell, cell);
@@ -202,9 +207,7 @@ std::string quarantine_of(const std::vector<Quarantine>& quarantine,
     const auto evidence = nlohmann::json::parse(failure.evidence, nullptr, false);
     const bool grouped = evidence.contains("group") && evidence.at("group").is_string();
     const std::string group = grouped ? evidence.at("group").get<std::string>() : names.today;
-    const std::string known = evidence.contains("known") && evidence.at("known").is_string()
-                                  ? evidence.at("known").get<std::string>()
-                                  : "";
+    const std::string known = known_defect_in(evidence);
     std::vector<std::string> aliases{names.today, names.former, group, failure.signature};
     if (evidence.contains("former_names")) {
         for (const nlohmann::json& name : evidence.at("former_names")) {
@@ -253,6 +256,7 @@ SuiteSummary summarise(const std::vector<SuitePast>& nights,
     std::map<std::string, std::string> quarantined;  // By signature, when all of it is.
     std::map<std::string, std::pair<std::size_t, std::string>> by_cell;
     std::set<std::string> counted;
+    std::map<std::string, std::string> defects;         // By signature.
     std::map<std::string, std::set<std::string>> also;  // By cell.
     for (const FailureRow& row : failures) {
         if (row.suite != past.suite.id) {
@@ -260,6 +264,12 @@ SuiteSummary summarise(const std::vector<SuitePast>& nights,
         }
         const store::NewFailure& failure = row.failure;
         const std::string signature = triage::names_of(failure).today;
+        const std::string defect =
+            known_defect_in(nlohmann::json::parse(failure.evidence, nullptr, false));
+        if (std::string& label = defects.try_emplace(signature, defect).first->second;
+            defect.empty()) {
+            label.clear();
+        }
         std::string why = quarantine_of(file.quarantine, row.cell, failure, today);
         const auto others =
             why.empty() ? std::set<std::string>() : other_violations(file.quarantine, row, today);
@@ -295,7 +305,10 @@ SuiteSummary summarise(const std::vector<SuitePast>& nights,
     for (triage::Group& group :
          triage::group_failures(failures, seeds, {past.suite.name, tested})) {
         std::string why = counted.contains(group.signature) ? "" : quarantined[group.signature];
-        summary.groups.push_back({std::move(group), std::move(why)});
+        std::string defect = defects[group.signature];
+        summary.groups.push_back({.group = std::move(group),
+                                  .quarantined = std::move(why),
+                                  .known_defect = std::move(defect)});
     }
     // A cell that was interrupted has no verdict yet, but its failures count.
     const bool failed = std::ranges::any_of(summary.cells, [&by_cell](const CellLine& cell) {

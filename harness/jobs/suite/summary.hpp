@@ -37,6 +37,8 @@ struct SuiteGroup {
     std::string quarantined;  ///< Not empty: why it does not count.
     /// From the last good version to the first bad one, that one included; where git knows.
     std::optional<std::uint64_t> commits = {};
+    /// The library's known defect, if each of the group's failures in this suite matches one.
+    std::string known_defect = {};
 };
 
 /// One suite in the row of nights, for the trend.

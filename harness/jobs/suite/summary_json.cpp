@@ -28,6 +28,7 @@ Json group_json(const SuiteGroup& entry) {
             {"check", group.check},
             {"reason", group.reason},
             {"quarantined", entry.quarantined},
+            {"known_defect", entry.known_defect},
             {"failures", group.failures},
             {"failures_total", group.failures_total},
             {"seeds", group.seeds},

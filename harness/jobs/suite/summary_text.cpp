@@ -100,6 +100,7 @@ void add_group(const SuiteGroup& entry, std::string& out) {
     append("faults", group.faults);
     append("reproduce", group.command);
     append("quarantine", entry.quarantined);
+    append("note", known_defect_words(entry));
 }
 
 /// One row for each cell, or for each tier and system if the cells are many.

@@ -143,8 +143,12 @@ class Briefly(Sample):
 
     def test_a_suite_excuses_a_defect_only_in_its_versions(self):
         (self.folder / "s.toml").write_text(SUITE.format(keys='library_version = "1.0.0"'))
-        self.squall(0, "suite s.toml")
-        self.squall(1, "suite s.toml --library-version 2.1.0")
+        self.assertNotIn("known = true", self.squall(0, "suite s.toml"))
+        self.assertNotIn("known defect", self.squall(1, "suite s.toml --library-version 2.1.0"))
+        text = (self.folder / "s.toml").read_text()
+        (self.folder / "s.toml").write_text(text[:text.index("[[quarantine]]")])
+        self.assertRegex(self.squall(1, "suite s.toml --out out"), "matches a known defect.*known = true")
+        self.assertIn("matches a known defect", (self.folder / "out/index.html").read_text())
 
     def test_a_search_passes_a_known_defect_and_reports_a_new_one(self):
         self.assertIn("the search continues", self.squall(1, f"{SEARCH} --library-version 1.5.0"))
