@@ -55,6 +55,17 @@ TEST(SweepCoverage, ValidRunsOfASlowHostDoNotReplaceAMainClass) {
     EXPECT_EQ(total.verdict(), RunVerdict::valid);
 }
 
+TEST(SweepCoverage, NodesThatNeedNoLinksNeedNoPartition) {
+    RunTally total{.main_classes = {"partition", "pause"}};
+    Results run = swept_run("kill", 500);
+    total.add(run);
+    EXPECT_EQ(total.untried(), (std::vector<std::string>{"partition", "pause"}));
+
+    run.checks.push_back({.name = std::string(unused_links_check), .detector = "coverage"});
+    total.add(run);
+    EXPECT_EQ(total.untried(), std::vector<std::string>{"pause"});
+}
+
 TEST(SweepCoverage, RunsMustAverageEnoughOperations) {
     EXPECT_EQ(gap_of({swept_run("kill", 10), swept_run("transfer", 190)}), "");
     EXPECT_EQ(gap_of({swept_run("kill", 10), swept_run("transfer", 189)}),
