@@ -1,7 +1,6 @@
 """Tests scripts/reproduce and its catalogue: reproduce_test.py ROOT"""
 import json
 import os
-import re
 import subprocess
 import sys
 import tempfile
@@ -36,14 +35,12 @@ class Reproduce(unittest.TestCase):
         self.assertEqual(done.returncode, code, done.stdout + done.stderr)
         return done.stdout
 
-    def listed(self, kind):
-        return set(re.findall(rf"^(\S+) +{kind} ", self.reproduce(0), re.MULTILINE))
+    def listed(self):
+        return {line.split()[0] for line in self.reproduce(0).splitlines()}
 
-    def test_the_page_marks_exactly_the_defects_without_a_plan(self):
+    def test_each_defect_has_a_row_and_a_portable_plan(self):
         plans = list((ROOT / "docs/found").glob("*/*.json"))
-        self.assertEqual(self.listed("plan"), {f"{plan.parent.name}/{plan.stem}" for plan in plans})
-        self.assertCountEqual(re.findall(r"`([\w-]+)`†", (ROOT / "docs/found.md").read_text()),
-                              [name.split("/")[1] for name in self.listed("search")])
+        self.assertEqual(self.listed(), {f"{plan.parent.name}/{plan.stem}" for plan in plans})
         for plan in plans:
             fields = json.loads(plan.read_text())
             self.assertNotIn("/", fields["program"][0], plan)
@@ -65,7 +62,7 @@ class Reproduce(unittest.TestCase):
     @unittest.skipUnless(os.environ.get("SQUALL_LONG_TESTS"), "it builds four hosts from the registries")
     def test_each_stored_plan_shows_its_defect(self):
         # Debian 12 has an older libraft.
-        self.reproduce(0, *(name for name in sorted(self.listed("plan")) if not name.startswith("libraft/")))
+        self.reproduce(0, *(name for name in sorted(self.listed()) if not name.startswith("libraft/")))
 
 
 if __name__ == "__main__":
