@@ -16,6 +16,8 @@ constexpr auto short_wait = std::chrono::microseconds(200);
 /// If yielding takes this long, other work needs the processor, and spinning pauses.
 constexpr auto lost_time_slice = std::chrono::milliseconds(1);
 constexpr auto spin_pause = std::chrono::milliseconds(20);
+/// Some builds of libstdc++ convert a deadline to the system clock, where Time::max() overflows.
+constexpr auto longest_wait = std::chrono::hours(1);
 
 }  // namespace
 
@@ -99,7 +101,8 @@ std::string Inbox::failure() const {
 
 std::optional<std::vector<replica::Input>> Inbox::take(Time deadline, bool persisted_only) {
     const Time begin = monotonic_now();
-    const auto until = std::chrono::steady_clock::time_point(std::max(deadline, Time{}));
+    const auto until =
+        std::chrono::steady_clock::time_point(std::clamp(deadline, Time{}, begin + longest_wait));
     if (busy_ && begin < deadline && begin >= spin_from_) {
         spin(begin);
     }

@@ -77,7 +77,10 @@ RC_GTEST_PROP(ForeignInput, NoMessageCanBreakAnInvariant, ()) {
                 static_cast<void>(host.take());
                 break;
             case 2:
-                host.advance_to_deadline();
+                // A node that cannot campaign has no deadline.
+                if (host.core.next_deadline() != Time::max()) {
+                    host.advance_to_deadline();
+                }
                 break;
             case 3:
                 host.propose("x");
