@@ -214,7 +214,8 @@ build_locked() {
     # Ninja misses the headers of an upgraded package, because they keep their dates, but clang does not.
     if grep -q 'please rebuild precompiled' "$log" && [ -z "${rebuilds_header:-}" ]; then
       echo "squall: system headers have changed, so the tests are compiled again" >&2
-      find "$directory" -name '*.pch' -delete
+      # Other presets take their test objects from the quick build.
+      find "$directory" "$squall_root/build/quick" -name '*.pch' -delete 2>/dev/null || true
       rebuilds_header=yes build_locked "$preset" "${setting[@]}" "$@"
       return
     fi
