@@ -58,10 +58,13 @@ class Setup(unittest.TestCase):
 
     def test_an_outdated_precompiled_header_is_rebuilt_once(self):
         header = self.root / "build/release/tests.pch"
+        shared = self.root / "build/quick/tests.pch"
         header.parent.mkdir(parents=True)
+        shared.parent.mkdir()
         refuse = "{ echo note: please rebuild precompiled file; exit 1; }"
-        for condition, code in ((f"[ ! -e {header} ]", 0), ("false", 3)):
+        for condition, code in ((f"[ ! -e {header} -a ! -e {shared} ]", 0), ("false", 3)):
             header.touch()
+            shared.touch()
             (self.calls.parent / "tools/cmake").write_text(
                 f'#!/bin/sh\n[ "$1" != --build ] || {condition} || {refuse}\n')
             build = self.build()
