@@ -39,6 +39,13 @@ if(PROJECT_IS_TOP_LEVEL)
 endif()
 
 find_package(Threads REQUIRED)
+# A libstdc++ that was configured for an old glibc, such as conda-forge's, times every wait by the system clock. A step
+# of that clock would then delay Raft's timers.
+include(CheckCXXSymbolExists)
+check_cxx_symbol_exists(pthread_cond_clockwait pthread.h SQUALL_HAS_MONOTONIC_WAIT)
+if(SQUALL_HAS_MONOTONIC_WAIT)
+  add_compile_definitions(_GLIBCXX_USE_PTHREAD_COND_CLOCKWAIT=1)
+endif()
 find_package(fmt REQUIRED)
 find_package(nlohmann_json REQUIRED)
 if(SQUALL_HARNESS)

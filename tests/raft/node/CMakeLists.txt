@@ -19,6 +19,9 @@ if(TARGET squall_test_certificates)
               DEPS squall_raft_node_test_support squall_test_certificates)
 endif()
 
+add_test(NAME raft.waits_are_monotonic COMMAND ${CMAKE_NM} -D $<TARGET_FILE:raft-node>)
+set_tests_properties(raft.waits_are_monotonic PROPERTIES LABELS process PASS_REGULAR_EXPRESSION pthread_cond_clockwait)
+
 # It compiles an earlier release, so it runs with the package tests.
 squall_test(version_tests SOURCES versions_test.cpp DEPS squall_raft_node_test_support)
 # The script returns at once if the program exists. All presets share its folder.
