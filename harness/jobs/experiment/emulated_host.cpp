@@ -61,6 +61,8 @@ os::Command under_emulator(os::Command command) {
     return command;
 }
 
+constexpr std::chrono::seconds probe_patience(3);
+
 struct Probe {
     std::string output;
     std::string limit;
@@ -88,7 +90,8 @@ Time finish_probe_step(EmulatedHost& host, std::string& output, std::string& inb
 Probe probe(const std::vector<std::string>& words,
             const char* streams,
             std::string input,
-            std::string_view wanted) {
+            std::string_view wanted,
+            history::Duration patience = probe_patience) {
     constexpr int steps_max = 500;
     const emulated::Launch launch{.command = {words.front(),
                                               {words.begin() + 1, words.end()},
@@ -99,7 +102,7 @@ Probe probe(const std::vector<std::string>& words,
                                   .input = std::move(input)};
     Probe found;
     try {
-        EmulatedHost host(std::chrono::seconds(3));
+        EmulatedHost host(patience);
         std::string inbox = emulated::helper_start("n1", 1, launch);
         Time wake{};
         for (int step = 0; step < steps_max && wake != Time::max(); ++step) {
@@ -299,8 +302,11 @@ bool is_maelstrom_program(const std::vector<std::string>& command) {
     }
     const Probe init = probe(command, "bytes", maelstrom::init_line(1, NodeNames(1), 1), "init_ok");
     const bool initializes = init.output.find("init_ok") != std::string::npos;
+    // A program may speak both protocols. On a busy machine, a late `hello_ok` would silently make
+    // it a Maelstrom program. The longer wait delays only one that spins on an unknown message.
+    const history::Duration patience = initializes ? 20 * probe_patience : probe_patience;
     if ((!initializes && init.limit.empty()) ||
-        probe(command, "bytes", std::string(lockstep::hello_line), "hello_ok")
+        probe(command, "bytes", std::string(lockstep::hello_line), "hello_ok", patience)
                 .output.find("hello_ok") != std::string::npos) {
         return false;
     }

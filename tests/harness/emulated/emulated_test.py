@@ -221,6 +221,19 @@ class Commands(Store):
         output = self.squall(3, f"sim --seed 1 {SHORT} --bin /bin/sh -- -c", "echo a | cat >&2")
         self.assertRegex(output, "runs as a host, with real files and sockets, because .* child process")
 
+    def test_a_slow_host_that_also_speaks_maelstrom_is_a_host(self):
+        # Only the probe has a data directory. The work takes seconds, and its calls show that it is no spin.
+        program = """import os
+line = input()
+if "hello" in line and "SQUALL_DATA_DIR" in os.environ:
+    for _ in range(40):
+        sum(range(10**7))
+        os.listdir(os.environ["SQUALL_DATA_DIR"])
+kind = '"hello_ok","version":99' if "hello" in line else '"init_ok","in_reply_to":1'
+print('{"src":"host","dest":"squall","body":{"type":%s}}' % kind, flush=True)
+"""
+        self.assertIn("version", self.squall(3, f"sim --seed 1 {SHORT} --bin", sys.executable, "--", "-Sc", program))
+
     def test_a_privileged_program_is_refused(self):
         program = Path(shutil.copy("/bin/cat", self.folder))
         program.chmod(0o4755)
