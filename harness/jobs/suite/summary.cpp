@@ -258,11 +258,21 @@ SuiteSummary summarise(const std::vector<SuitePast>& nights,
     std::set<std::string> counted;
     std::map<std::string, std::string> defects;         // By signature.
     std::map<std::string, std::set<std::string>> also;  // By cell.
+    std::set<store::RowId> excused;                     // Of all nights, by today's entries.
     for (const FailureRow& row : failures) {
+        const store::NewFailure& failure = row.failure;
+        std::string why = quarantine_of(file.quarantine, row.cell, failure, today);
+        const auto others =
+            why.empty() ? std::set<std::string>() : other_violations(file.quarantine, row, today);
+        // One inconsistency usually causes others, but a crash or an outage explains none.
+        const bool counts = why.empty() || (!harms_consistency(failure.check) &&
+                                            std::ranges::any_of(others, harms_consistency));
+        if (!counts) {
+            excused.insert(row.id);
+        }
         if (row.suite != past.suite.id) {
             continue;
         }
-        const store::NewFailure& failure = row.failure;
         const std::string signature = triage::names_of(failure).today;
         const std::string defect =
             known_defect_in(nlohmann::json::parse(failure.evidence, nullptr, false));
@@ -270,13 +280,8 @@ SuiteSummary summarise(const std::vector<SuitePast>& nights,
             defect.empty()) {
             label.clear();
         }
-        std::string why = quarantine_of(file.quarantine, row.cell, failure, today);
-        const auto others =
-            why.empty() ? std::set<std::string>() : other_violations(file.quarantine, row, today);
         also[row.cell].insert(others.begin(), others.end());
-        // One inconsistency usually causes others, but a crash or an outage explains none.
-        if (why.empty() ||
-            (!harms_consistency(failure.check) && std::ranges::any_of(others, harms_consistency))) {
+        if (counts) {
             counted.insert(signature);
             continue;
         }
@@ -303,7 +308,7 @@ SuiteSummary summarise(const std::vector<SuitePast>& nights,
         summary.nights.push_back(night_of(night, failures));
     }
     for (triage::Group& group :
-         triage::group_failures(failures, seeds, {past.suite.name, tested})) {
+         triage::group_failures(failures, seeds, {past.suite.name, tested}, excused)) {
         std::string why = counted.contains(group.signature) ? "" : quarantined[group.signature];
         std::string defect = defects[group.signature];
         summary.groups.push_back({.group = std::move(group),

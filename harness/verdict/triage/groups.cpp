@@ -42,18 +42,23 @@ bool is_outage(const FailureRow* row) {
 
 /// Chooses the run to replay. An outage's signature also covers runs in which a broken safety rule
 /// caused it. If the latest suite has such a run, a plain outage may be another defect.
-const FailureRow& best_example(const Rows& rows) {
+/// Likewise, a quarantined run does not stand for a group that counts, nor the reverse.
+const FailureRow& best_example(const Rows& rows, const std::set<store::RowId>& quarantined) {
     SQUALL_ASSERT(!rows.empty());
     const store::RowId latest = std::ranges::max(rows, {}, &FailureRow::suite)->suite;
     const bool unsafe = std::ranges::any_of(
         rows, [latest](const FailureRow* row) { return row->suite == latest && !is_outage(row); });
-    return *std::ranges::min(rows, {}, [unsafe](const FailureRow* row) {
+    const bool counts = std::ranges::any_of(rows, [&](const FailureRow* row) {
+        return row->suite == latest && !quarantined.contains(row->id);
+    });
+    return *std::ranges::min(rows, {}, [&](const FailureRow* row) {
         const store::NewFailure& failure = row->failure;
         const auto classes =
             failure.faults == "none" ? 0 : std::ranges::count(failure.faults, '+') + 1;
         const bool misleading = unsafe && is_outage(row);
+        const bool unrelated = counts == quarantined.contains(row->id);
         return std::tuple(
-            !row->kept, misleading, !failure.shrunk, failure.cost_s, classes, -row->id);
+            unrelated, !row->kept, misleading, !failure.shrunk, failure.cost_s, classes, -row->id);
     });
 }
 
@@ -86,8 +91,8 @@ class Grouping {
     }
 
     /// At least one row is of a night.
-    [[nodiscard]] Group make(const Rows& rows) const {
-        const FailureRow& best = best_example(rows);
+    [[nodiscard]] Group make(const Rows& rows, const std::set<store::RowId>& quarantined) const {
+        const FailureRow& best = best_example(rows, quarantined);
         Group group;
         group.signature = names_of(best.failure).today;
         group.check = best.failure.check;
@@ -223,7 +228,8 @@ const char* to_string(GroupState state) {
 
 std::vector<Group> group_failures(const std::vector<FailureRow>& failures,
                                   const std::vector<NightSeeds>& nights,
-                                  const LongPast& past) {
+                                  const LongPast& past,
+                                  const std::set<store::RowId>& quarantined) {
     const Grouping grouping(nights, past);
     std::map<std::string, Rows> by_signature;
     for (const FailureRow& row : failures) {
@@ -235,7 +241,7 @@ std::vector<Group> group_failures(const std::vector<FailureRow>& failures,
     for (const auto& [signature, rows] : by_signature) {
         if (std::ranges::any_of(rows,
                                 [&](const FailureRow* row) { return grouping.in_a_night(*row); })) {
-            groups.push_back(grouping.make(rows));
+            groups.push_back(grouping.make(rows, quarantined));
         }
     }
     std::ranges::stable_sort(groups, [](const Group& a, const Group& b) {

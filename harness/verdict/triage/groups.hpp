@@ -68,9 +68,10 @@ struct Group {
 
 /// `failures`: in any order; those of suites of another name are left out, and groups that no night
 /// has seen. `nights`: oldest first, the last one is this suite. Groups that are failing come
-/// first, then by how often.
+/// first, then by how often. `quarantined` has the ids of the failures that do not count.
 [[nodiscard]] std::vector<Group> group_failures(const std::vector<store::FailureRow>& failures,
                                                 const std::vector<NightSeeds>& nights,
-                                                const LongPast& past = {});
+                                                const LongPast& past = {},
+                                                const std::set<store::RowId>& quarantined = {});
 
 }  // namespace squall::harness::triage

@@ -45,6 +45,20 @@ TEST(Summary, QuarantinedFailuresDoNotCount) {
     EXPECT_EQ(summary.groups[0].quarantined, "issue 12");
 }
 
+TEST(Summary, AGroupsExampleIsQuarantinedOnlyIfTheGroupIs) {
+    const Quarantine entry{.cell = "old", .reason = "issue 12"};
+    const std::vector<SuitePast> nights{night(1, {{"old", "invalid"}, {"new", "invalid"}}),
+                                        night(2, {{"old", "invalid"}, {"new", "invalid"}})};
+    const auto example_cost = [&](const std::vector<store::FailureRow>& failures) {
+        return summary_of_nights(nights, failures, {entry}).groups.at(0).group.cost_s;
+    };
+
+    EXPECT_EQ(example_cost({failure(2, "old", "s", 1), failure(2, "new", "s", 5)}), 5);
+    EXPECT_EQ(example_cost({failure(1, "old", "s", 1), failure(2, "new", "s", 5)}), 5);
+    EXPECT_EQ(example_cost({failure(1, "new", "s", 1), failure(2, "new", "s", 5)}), 1);
+    EXPECT_EQ(example_cost({failure(1, "new", "s", 1), failure(2, "old", "s", 5)}), 5);
+}
+
 TEST(Summary, AFailureOfAnInterruptedCellCounts) {
     SuitePast past = night(1, {{"a", "invalid"}});
     past.cells[0].state = store::CellState::pending;
