@@ -305,19 +305,24 @@ bool is_maelstrom_program(const std::vector<std::string>& command) {
     // A program may speak both protocols. On a busy machine, a late `hello_ok` would silently make
     // it a Maelstrom program. The longer wait delays only one that spins on an unknown message.
     const history::Duration patience = initializes ? 20 * probe_patience : probe_patience;
-    if ((!initializes && init.limit.empty()) ||
-        probe(command, "bytes", std::string(lockstep::hello_line), "hello_ok", patience)
-                .output.find("hello_ok") != std::string::npos) {
+    if (!initializes && init.limit.empty()) {
+        return false;
+    }
+    const Probe hello =
+        probe(command, "bytes", std::string(lockstep::hello_line), "hello_ok", patience);
+    if (hello.output.find("hello_ok") != std::string::npos) {
         return false;
     }
     // Hosts may do what the emulator forbids, so a limit cannot be an error.
-    if (static std::atomic<bool> warned; !initializes && !warned.exchange(true)) {
-        fmt::print(
-            stderr,
-            "squall: {} runs as a host, with real files and sockets, because in the emulator "
-            "it {}; choose with --system host or --system maelstrom\n",
-            command.front(),
-            init.limit);
+    const std::string& limit = initializes ? hello.limit : init.limit;
+    if (static std::atomic<bool> warned; !limit.empty() && !warned.exchange(true)) {
+        fmt::print(stderr,
+                   "squall: {} runs as {} in the emulator it {}; choose with --system host or "
+                   "--system maelstrom\n",
+                   command.front(),
+                   initializes ? "a Maelstrom program, because after a host's hello"
+                               : "a host, with real files and sockets, because",
+                   limit);
     }
     return initializes;
 }

@@ -1,5 +1,6 @@
 """Unchanged programs in the simulator, as a user runs them: emulated_test.py SQUALL CASE"""
 import json
+import math
 import os
 import re
 import resource
@@ -7,12 +8,13 @@ import shutil
 import socket
 import subprocess
 import sys
+import time
 import unittest
 from pathlib import Path
 
 HERE = Path(__file__).resolve().parent
 sys.path.insert(0, str(HERE.parent / "lockstep"))
-from hosts_test import Case  # noqa: E402
+from hosts_test import SQUALL, Case  # noqa: E402
 
 STORE = HERE / "threaded_store.py"
 SYSTEMS = HERE.parents[2] / "harness/systems"
@@ -222,17 +224,32 @@ class Commands(Store):
         self.assertRegex(output, "runs as a host, with real files and sockets, because .* child process")
 
     def test_a_slow_host_that_also_speaks_maelstrom_is_a_host(self):
-        # Only the probe has a data directory. The work takes seconds, and its calls show that it is no spin.
-        program = """import os
+        # Only the probe has a data directory. The work takes four seconds, and its calls show that it is no spin.
+        start = time.process_time()
+        sum(range(10**7))
+        rounds = math.ceil(4 / (time.process_time() - start))
+        program = f"rounds = {rounds}\n" + """import os
 line = input()
 if "hello" in line and "SQUALL_DATA_DIR" in os.environ:
-    for _ in range(40):
+    for _ in range(rounds):
         sum(range(10**7))
         os.listdir(os.environ["SQUALL_DATA_DIR"])
 kind = '"hello_ok","version":99' if "hello" in line else '"init_ok","in_reply_to":1'
 print('{"src":"host","dest":"squall","body":{"type":%s}}' % kind, flush=True)
 """
         self.assertIn("version", self.squall(3, f"sim --seed 1 {SHORT} --bin", sys.executable, "--", "-Sc", program))
+
+    def test_a_limit_after_hello_is_announced(self):
+        program = """import os
+if "hello" in input():
+    %s
+else:
+    print('{"src":"n1","dest":"squall","body":{"type":"init_ok","in_reply_to":1}}', flush=True)
+"""
+        for reaction, announced in (("os.system('echo a | cat')", True), ("raise KeyError", False)):
+            run = subprocess.run([SQUALL, "sim", "--seed", "1", *SHORT.split(), "--no-shrink", "--bin", sys.executable,
+                                  "--", "-Sc", program % reaction], cwd=self.folder, capture_output=True, text=True)
+            self.assertEqual("runs as a Maelstrom program, because" in run.stderr, announced, run.stderr)
 
     def test_a_privileged_program_is_refused(self):
         program = Path(shutil.copy("/bin/cat", self.folder))
