@@ -100,21 +100,21 @@ def ratio(label: str, clients: int) -> Figure:
 
 MEASUREMENTS = {
     "real-search": Measurement(
-        26, "scripts/measure real-search --seed 57000001 --out search.csv",
+        26, "scripts/measure real-search --seed 191000001 --out search.csv",
         {"`run --search --for 3m`": searched}, table="zoo-real-search.csv", output="search.csv"),
     "default-run": Measurement(
-        22, "scripts/measure default-run squall --listed --seed 5802001",
+        22, "scripts/measure default-run squall --listed --seed 9102001",
         {"`run`, once": within(1), "`run`, four times": within(4)}, table="zoo-run.csv"),
     "default-sim": Measurement(
-        3, "scripts/measure default-run squall --listed --sim --seed 390001",
+        3, "scripts/measure default-run squall --listed --sim --seed 910001",
         {"`sim`, once": within(1), "`sim`, 50 times": within(50)}, table="zoo-default.csv"),
     "zoo": Measurement(
-        9, "squall zoo --tries 3 --no-alone --seed 530000001 --json | scripts/zoo_table",
+        9, "squall zoo --tries 3 --no-alone --seed 591000001 --json | scripts/zoo_table",
         {"`sim --swarm`, in each of three tries of 2,000 seeds":
             lambda text: share([count == 3 for count in column("detections", text)])},
         table="zoo-simulated.csv", codes=(0, 1)),
     "replays": Measurement(
-        7, "scripts/measure replays term-not-persisted backtrack-livelock commit-old-terms --seed 58050001",
+        7, "scripts/measure replays term-not-persisted backtrack-livelock commit-old-terms --seed 91050001",
         {"replays of a real search's failure that fail again": replayed}, codes=(0, 1)),
     "unsafe-etcd": Measurement(
         3, "scripts/measure disks unsafe-etcd 201", {"runs that detect etcd's `--unsafe-no-fsync`": invalid_runs}),
