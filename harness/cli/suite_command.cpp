@@ -288,7 +288,7 @@ int run(const SuiteOptions& options) {
     suite::work::measure_elections(
         suite.expansion.cells, programs, *row, measurements_folder(options, *row), stop_requests);
     // Runs that are gone are no reproductions, and others may be reduced.
-    suite::work::make_room(*store, suite.file.disk_bytes);
+    suite::work::make_room(*store, suite.file);
     const suite::work::SessionOptions session_options{
         .jobs = suite.file.jobs,
         .process_jobs = suite.file.process_jobs,

@@ -40,7 +40,7 @@ int conclude(const Conclusion& suite, std::optional<std::int64_t> elapsed_ms) {
                               summary_now(suite).verdict,
                               *elapsed_ms,
                               suite::work::unix_ms());
-        suite::work::make_room(suite.store, suite.file.disk_bytes);
+        suite::work::make_room(suite.store, suite.file);
     }
     suite::SuiteSummary summary = summary_now(suite);
     suite::work::add_commits(summary, suite.expansion.cells, suite.programs);

@@ -25,14 +25,17 @@ struct FailedIn {
 class ReducedGroups {
   public:
     /// A failure whose reduced run is there; of others it takes no note.
-    void add(const FailedIn& where, const store::NewFailure& failure);
+    void add(const FailedIn& where, const store::NewFailure& failure, bool quarantined = false);
 
-    /// The group of a run with this signature that is not reduced, if one of its runs is.
+    /// The group of a run with this signature that is not reduced, if one of its runs is. A
+    /// quarantined run of another cell does not stand for one that counts, as the bugs may differ.
     [[nodiscard]] std::optional<std::string> group_of(const FailedIn& where,
-                                                      const std::string& whole_signature) const;
+                                                      const std::string& whole_signature,
+                                                      bool quarantined = false) const;
 
   private:
     std::set<std::string> groups_;
+    std::set<std::string> counting_groups_;
     std::map<std::pair<FailedIn, std::string>, std::string> by_whole_;
 };
 

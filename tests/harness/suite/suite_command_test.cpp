@@ -191,6 +191,33 @@ TEST_F(SuiteCommand, KeepsOneRunOfEachFailureWhenTheDiskIsFull) {
     EXPECT_TRUE(fs::exists(told.at("groups")[0].at("directory").get<std::string>()));
 }
 
+TEST_F(SuiteCommand, ShrinksAndKeepsAFailureThatLooksLikeAQuarantinedOne) {
+    const auto night = [this](const std::string& name, const std::string& configuration) {
+        write(
+            name + ".toml",
+            "[suite]\nname = \"twins\"\nbudget = \"60s\"\nseed = 5\ndisk_budget = \"1MB\"\n"
+            "failures_per_cell = 1\n"
+            "[configuration.old]\nbug = \"stale-read\"\n[configuration.new]\nbug = \"stale-read\"\n"
+            "[[quarantine]]\ncell = \"*/old\"\nreason = \"issue 12\"\n"
+            "[[matrix]]\nworkloads = [\"register\"]\nprofiles = [\"partition\"]\nnodes = [3]\n"
+            "seeds = 4\ntime_limit = \"12s\"\nconfigurations = [\"" +
+                configuration + "\"]\n");
+        return suite(name);
+    };
+    const Outcome old = night("first", "old");
+    ASSERT_EQ(old.code, 0) << old.output;
+    ASSERT_TRUE(old.output.contains("SHRUNK")) << old.output;
+
+    const Outcome outcome = night("second", "new");
+
+    EXPECT_EQ(outcome.code, 1) << outcome.output;
+    ASSERT_EQ(summary("second").at("groups").size(), 1U) << outcome.output;
+    const std::string example = summary("second").at("groups")[0].at("directory");
+    EXPECT_TRUE(example.contains("out-second")) << example;
+    EXPECT_TRUE(fs::exists(example + "/run/shrunk/plan.json"));
+    EXPECT_GT(kept("first"), 0U);
+}
+
 TEST_F(SuiteCommand, KeepsEveryFailureWhenThereIsRoom) {
     write_suite("room", "", both);
 

@@ -311,6 +311,20 @@ TEST(ReducedGroups, AreFoundByWhatTheirRunsWereCalledBefore) {
     EXPECT_EQ(groups.group_of({"b", "v2"}, "clear"), "clear");
 }
 
+TEST(ReducedGroups, AQuarantinedRunStandsForNoFailureThatCounts) {
+    store::NewFailure failure;
+    failure.signature = "s";
+    failure.shrunk = true;
+    ReducedGroups groups;
+
+    groups.add({"a", "v1"}, failure, true);
+    EXPECT_EQ(groups.group_of({"b", "v1"}, "s", true), "s");
+    EXPECT_EQ(groups.group_of({"b", "v1"}, "s", false), std::nullopt);
+
+    groups.add({"c", "v1"}, failure, false);
+    EXPECT_EQ(groups.group_of({"b", "v1"}, "s", false), "s");
+}
+
 TEST(Groups, OneLineForManyFailuresWithTheCheapestReproduction) {
     std::vector<store::FailureRow> failures;
     for (int i = 0; i < 50; ++i) {

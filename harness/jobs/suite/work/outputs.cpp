@@ -25,6 +25,30 @@ namespace {
 constexpr std::size_t nights_max = 30;
 constexpr std::size_t failures_max = 100'000;
 
+/// A quarantined run is no copy of one that counts, even if their signatures are equal.
+std::vector<store::KeptRun> runs_over_budget(store::ResultsStore& store,
+                                             const suite::SuiteFile& file) {
+    std::vector<store::KeptRun> runs = store.kept_runs();
+    if (suite::to_delete(runs, file.disk_bytes).empty()) {
+        return {};
+    }
+    const std::string day = today();
+    std::set<std::pair<store::RowId, std::string>> quarantined;
+    for (const store::FailureRow& row : store.failures(failures_max)) {
+        if (row.kept && !quarantine_of(file.quarantine, row.cell, row.failure, day).empty()) {
+            quarantined.emplace(row.attempt, row.failure.signature);
+        }
+    }
+    for (store::KeptRun& run : runs) {
+        for (std::string& signature : run.signatures) {
+            if (quarantined.contains({run.attempt, signature})) {
+                signature += "\nquarantined";
+            }
+        }
+    }
+    return suite::to_delete(runs, file.disk_bytes);
+}
+
 }  // namespace
 
 std::string today() {
@@ -84,7 +108,7 @@ void write_outputs(const suite::SuiteSummary& summary) {
 }
 
 void make_room(store::ResultsStore& store,
-               std::uint64_t bytes_max,
+               const suite::SuiteFile& file,
                const std::set<store::RowId>& in_use) {
     for (const store::KeptRun& run : store.kept_runs()) {
         std::error_code error;
@@ -92,7 +116,7 @@ void make_room(store::ResultsStore& store,
             store.mark_deleted(run.attempt);
         }
     }
-    for (const store::KeptRun& run : suite::to_delete(store.kept_runs(), bytes_max)) {
+    for (const store::KeptRun& run : runs_over_budget(store, file)) {
         if (in_use.contains(run.attempt)) {
             continue;
         }

@@ -3,11 +3,14 @@
 #include <exception>
 #include <limits>
 #include <sys/wait.h>
+#include <utility>
 
 #include <fmt/format.h>
 
 #include "harness/jobs/suite/process_shrink.hpp"
+#include "harness/jobs/suite/summary.hpp"
 #include "harness/jobs/suite/work/failure.hpp"
+#include "harness/jobs/suite/work/outputs.hpp"
 #include "harness/support/os/child.hpp"
 #include "harness/support/tier.hpp"
 
@@ -23,17 +26,25 @@ double seconds_of(const suite::Cell& cell, const store::AttemptEnd& ended) {
 }  // namespace
 
 SuiteShrinker::SuiteShrinker(const ShrinkBudgets& budgets,
+                             std::vector<Quarantine> quarantine,
                              const std::vector<store::FailureRow>& past)
-    : budgets_(budgets) {
+    : budgets_(budgets), quarantine_(std::move(quarantine)) {
     for (const store::FailureRow& row : past) {
-        if (row.kept) {
-            groups_.add({row.cell, row.program.identity}, row.failure);
+        if (row.kept && row.failure.shrunk) {
+            groups_.add({row.cell, row.program.identity},
+                        row.failure,
+                        is_quarantined(row.cell, row.failure));
         }
     }
 }
 
 double SuiteShrinker::budget_s(const suite::Cell& cell) const {
     return cell.tier == Tier::simulation ? budgets_.simulated_s : budgets_.processes_s;
+}
+
+bool SuiteShrinker::is_quarantined(const std::string& cell,
+                                   const store::NewFailure& failure) const {
+    return !quarantine_of(quarantine_, cell, failure, today()).empty();
 }
 
 bool SuiteShrinker::takes(const suite::Cell& cell,
@@ -46,13 +57,17 @@ bool SuiteShrinker::takes(const suite::Cell& cell,
     store::NewFailure& failure = ended.failures.front();
     failure.whole_signature = failure.signature;
     const bool simulated = cell.tier == Tier::simulation;
+    const bool quarantined = is_quarantined(cell.name, failure);
     const auto group =
-        groups_.group_of({cell.name, ended.program.identity}, failure.whole_signature);
+        groups_.group_of({cell.name, ended.program.identity}, failure.whole_signature, quarantined);
     if (simulated && !group && budgets_.simulated_s <= 0) {
         return false;
     }
     // Simulated runs take seconds to shrink, which every suite has for every cell.
-    const std::string tried = (simulated ? cell.name + "\n" : "") + failure.whole_signature;
+    const std::string tried = (simulated     ? cell.name + "\n"
+                               : quarantined ? "quarantined\n"
+                                             : "") +
+                              failure.whole_signature;
     const suite::FailureToShrink facts{.run_s = simulated ? 0 : seconds_of(cell, ended),
                                        .group_was_had = group || had_.contains(tried),
                                        .suite_ends = suite_ends && !simulated};
@@ -103,7 +118,7 @@ std::optional<store::NewFailure> SuiteShrinker::result(const suite::FailedIn& wh
                                      : "shrinking ended with " + os::describe_exit(wait_status));
         }
         open_report_with_group(directory + "/run");
-        groups_.add(where, failure);
+        groups_.add(where, failure, is_quarantined(where.cell, failure));
         return failure;
     } catch (const std::exception&) {
         return std::nullopt;  // It was killed while it wrote.

@@ -10,6 +10,7 @@
 
 #include "harness/jobs/suite/cells.hpp"
 #include "harness/jobs/suite/reduced_groups.hpp"
+#include "harness/jobs/suite/suite_file.hpp"
 #include "harness/verdict/store/results_store.hpp"
 
 namespace squall::harness::suite::work {
@@ -31,7 +32,9 @@ class SuiteShrinker {
   public:
     /// `past`: failures of this and earlier suites. What has a reduced run among them is not
     /// shrunk.
-    SuiteShrinker(const ShrinkBudgets& budgets, const std::vector<store::FailureRow>& past);
+    SuiteShrinker(const ShrinkBudgets& budgets,
+                  std::vector<Quarantine> quarantine,
+                  const std::vector<store::FailureRow>& past);
 
     /// Whether what has just ended is to be shrunk. If it failed and is not, its failures say why
     /// and belong to the group whose reduced run is there. `left_s`: the part of the suite's
@@ -53,8 +56,11 @@ class SuiteShrinker {
 
   private:
     [[nodiscard]] double budget_s(const suite::Cell& cell) const;
+    [[nodiscard]] bool is_quarantined(const std::string& cell,
+                                      const store::NewFailure& failure) const;
 
     ShrinkBudgets budgets_;
+    std::vector<Quarantine> quarantine_;
     suite::ReducedGroups groups_;
     std::set<std::string> had_;  ///< What this suite has tried: signatures, simulated ones by cell.
 };

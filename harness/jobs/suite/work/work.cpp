@@ -46,6 +46,7 @@ SuiteWork::SuiteWork(boost::asio::io_context& io, const Input& input, OnEnd on_e
                     }
                 }),
       shrinker_({input.file.shrink_s, input.file.process_shrink_s},
+                input.file.quarantine,
                 input.store.failures(failures_looked_at)),
       first_(input.cells, input.suite.seed) {}
 
@@ -218,7 +219,7 @@ void SuiteWork::on_exit(std::uint32_t ordinal, const SuiteTaskEnd& end) {
     }
     if (ended.verdict != "valid") {
         // What is kept of a long night must not fill the disk before its end.
-        make_room(store_, file_.disk_bytes, children_.attempts());
+        make_room(store_, file_, children_.attempts());
     }
     go_on();
 }
