@@ -14,7 +14,7 @@ from pathlib import Path
 
 HERE = Path(__file__).resolve().parent
 sys.path.insert(0, str(HERE.parent / "lockstep"))
-from hosts_test import SQUALL, Case  # noqa: E402
+from hosts_test import Case  # noqa: E402
 
 STORE = HERE / "threaded_store.py"
 SYSTEMS = HERE.parents[2] / "harness/systems"
@@ -247,9 +247,10 @@ else:
     print('{"src":"n1","dest":"squall","body":{"type":"init_ok","in_reply_to":1}}', flush=True)
 """
         for reaction, announced in (("os.system('echo a | cat')", True), ("raise KeyError", False)):
-            run = subprocess.run([SQUALL, "sim", "--seed", "1", *SHORT.split(), "--no-shrink", "--bin", sys.executable,
-                                  "--", "-Sc", program % reaction], cwd=self.folder, capture_output=True, text=True)
-            self.assertEqual("runs as a Maelstrom program, because" in run.stderr, announced, run.stderr)
+            output = self.squall(1, f"sim --seed 1 {SHORT} --no-shrink --bin", sys.executable, "--", "-Sc",
+                                 program % reaction)
+            self.assertIn("INVALID: protocol", output)
+            self.assertEqual("runs as a Maelstrom program, because" in output, announced, output)
 
     def test_a_privileged_program_is_refused(self):
         program = Path(shutil.copy("/bin/cat", self.folder))
