@@ -14,11 +14,19 @@ Generated from `squall --help` by `tests/docs/reference.py`. [Exit codes](checks
 SUPPORT_HEAD = """# Support by system
 
 Generated from `squall list` by `tests/docs/reference.py`. The tables show which [checks](checks.md) and
-[faults](faults.md) apply in the simulator (`sim`) and on real processes (`run`). "needs 1" means that the system needs
-its addition 1, and `-` that the row does not apply. Some faults also depend on the machine, for example on FUSE.
+[faults](faults.md) apply in the simulator (`sim`) and on real processes (`run`). "needs traces" means that you must
+make that addition to the system, and `-` that the row does not apply. Some faults also depend on the machine, for
+example on FUSE. Without traces, [rules](#rules) make a part of several checks from peer messages.
 
-## Systems and their additions
+The column `severity` ranks the harm of a violation, `workloads` limits a check to those workloads, `traces` lists the
+trace events that it reads, and `with` names any other condition.
+
+## Additions
 """
+# Each addition's name in the tables, by a phrase of its description in `squall list`.
+ADDITIONS = {"previous version": "a previous version", "members": "members", "transfers": "transfers",
+             "traces": "traces", "settings": "settings", "restore": "restores", "positions": "positions",
+             "delayed": "delays", "procedures": "procedures", "stall": "stalls", "actions": "actions"}
 TAG = re.compile(r" \[([^:\[\]]+): (.*?)\](?= \[| \(needs |$)")
 Entries = dict[str, dict[str, str]]
 
@@ -30,9 +38,18 @@ def listed(squall: str) -> dict[str, Entries]:
             for title, lines in re.findall(r"^(\w+).*\n((?:  .*\n)*)", text, re.MULTILINE)}
 
 
-def support(tags: dict[str, str]) -> dict[tuple[str, str], str]:
+def addition_name(description: str) -> str:
+    (name,) = (name for phrase, name in ADDITIONS.items() if phrase in description)
+    return name
+
+
+def support(tags: dict[str, str], systems: Entries) -> dict[tuple[str, str], str]:
     """Maps each supported tier and system to "yes" or to the additions that it needs."""
-    return {(tier, system): "needs " + " and ".join(additions.split("+")[1:]) if additions else "yes"
+    def needs(system: str, additions: str) -> str:
+        names = [addition_name(description) for description in systems[system]]
+        return "needs " + " and ".join(names[int(number) - 1] for number in additions.split("+")[1:])
+
+    return {(tier, system): needs(system, additions) if additions else "yes"
             for tier in ("sim", "run")
             for system, additions in re.findall(r"([\w-]+)([+\d]*)", tags.get(tier, ""))}
 
@@ -42,11 +59,11 @@ def support_page(squall: str) -> str:
     lines = [SUPPORT_HEAD]
     for system, additions in lists["systems"].items():
         lines += [f"* `{system}`",
-                  *(f"  * addition {gain.removeprefix('+')}: {remedy}" for gain, remedy in additions.items())]
-    columns = list(support(lists["faults"]["kill"]))
+                  *(f"  * {addition_name(gain)}: {remedy}" for gain, remedy in additions.items())]
+    columns = list(support(lists["faults"]["kill"], lists["systems"]))
     for section, notes in (("checks", ["severity", "workloads", "traces", "with"]), ("faults", ["with"])):
         rows = [["name", *map(" ".join, columns), *notes], ["---"] * (1 + len(columns) + len(notes))]
-        rows += [[f"`{name}`", *(support(tags).get(column, "-") for column in columns),
+        rows += [[f"`{name}`", *(support(tags, lists["systems"]).get(column, "-") for column in columns),
                   *(tags.get(note, "") for note in notes)] for name, tags in lists[section].items()]
         lines += [f"\n## {section.title()}\n", *(f"| {' | '.join(row)} |" for row in rows)]
     lines += ["\n## Rules\n", "A rule gives its check to any system with this evidence, even without traces.\n",
