@@ -89,6 +89,16 @@ def accused(text: str) -> str:
     return share([verdict == "ACCUSED" for verdict in matches(r"^good-\S+\t(spared|ACCUSED)\t", text)])
 
 
+def reported_commits(text: str) -> str:
+    reported = re.findall(r"^harmless: patch introduces failures: (\d+) of", text, re.MULTILINE)
+    return f"{sum(map(int, reported))} of {total(r'^harmless: .*: (\d+) of', text)}"
+
+
+def emulated(system: str) -> Figure:
+    cpu, wall = (quoted(rf"^{system}: \d+ plans; .* ([\d.]+) of the {kind} time") for kind in ("CPU", "wall"))
+    return lambda text: f"{cpu(text)} and {wall(text)}"
+
+
 def library_patches(minutes: int, system: str, names: str, label: str, kind: str) -> Measurement:
     return Measurement(minutes, f"scripts/measure library-bugs {system} {names}",
                        {label: quoted(rf"^{kind}: (\d+ of [1-9]\d*) reported")}, codes=(0, 1))
@@ -119,6 +129,12 @@ MEASUREMENTS = {
     "unsafe-etcd": Measurement(
         3, "scripts/measure disks unsafe-etcd 201", {"runs that detect etcd's `--unsafe-no-fsync`": invalid_runs}),
     "etcd-bugs": library_patches(8, "etcd-raft", "tuned", "tuned bugs of etcd's raft, by `compare`", "bug"),
+    "stale-etcd": Measurement(
+        12, "scripts/measure stale-etcd --first-seed 91001 --runs 0",
+        {"the stale read of etcd 3.4.23, by a tuned search of 3 min": quoted(r"^search: (\d+ of [1-9]\d*)$")}),
+    "harmless-commits": Measurement(
+        60, "scripts/measure library-benchmark --half harmless --jobs 2 --seed 910001",
+        {"harmless commits of four pinned libraries": reported_commits}, codes=(0, 1)),
     "harmless": Measurement(
         20, "PATCHES='good-??' scripts/measure compare 30s harmless.tsv",
         {"harmless patches of Squall's Raft": accused}, output="harmless.tsv"),
@@ -138,6 +154,9 @@ MEASUREMENTS = {
     "hashicorp-speed": Measurement(
         2, "scripts/measure hosts hashicorp-speed 40",
         {"searching hashicorp-raft, against etcd-raft": quoted(r"^--search: .*, ([\d.]+) of etcd-raft's")}),
+    "emulator-speed": Measurement(
+        8, "scripts/measure emulator-speed",
+        {f"emulated {name}": emulated(name) for name in ("raft-node", "rmqtt-raft")}),
     "node-speed": Measurement(
         7, "scripts/bench-raft",
         {"`raft-node` with fsync, 32 writers": ratio("write", 32),
@@ -225,7 +244,7 @@ def publish(measurement: Measurement, folder: Path) -> None:
 
 
 def results(*names: str, dry_run: bool = False) -> int:
-    """Measures the current commit and writes the tables of docs/results.md; about 140 minutes on two idle cores.
+    """Measures the current commit and writes the tables of docs/results.md; about 220 minutes on two idle cores.
 
     Without names, it runs every measurement that --dry-run lists, unless the page has it from this commit and an idle
     machine. The same command resumes after an interruption; to repeat a finished measurement, name it and delete its

@@ -22,6 +22,12 @@ SAMPLES = {
     "unsafe-etcd": ("etcd seed=1 9s INVALID: durability\netcd seed=2 40s VALID: ok\n\n  1 etcd VALID:\n", ["1 of 2"]),
     "etcd-bugs": ("bug: 8 of 9 reported\nharmless: 0 of 0 reported\n", ["8 of 9"]),
     "harmless": ("good-01\tspared\t30s\ngood-02\tACCUSED\t30s\n", ["1 of 2"]),
+    "stale-etcd": ("| search | 1 | 9 s |\nsearch: 9 of 10\nramp: 0 of 0\n", ["9 of 10"]),
+    "harmless-commits": ("harmless: could not tell: 2 of 20\nharmless: no regression found: 17 of 20\n"
+                         "harmless: patch introduces failures: 1 of 20\n", ["1 of 20"]),
+    "emulator-speed": ("raft-node: 7 plans; medians: 0.78 of the CPU time, 0.085 of the wall time\n"
+                       "rmqtt-raft: 4 plans; medians: 0.68 of the CPU time, 0.042 of the wall time\n",
+                       ["0.78 and 0.085", "0.68 and 0.042"]),
     "etcd-harmless": ("bug: 0 of 0 reported\nharmless: 1 of 5 reported\n", ["1 of 5"]),
     "hashicorp-harmless": ("bug: 0 of 0 reported\nharmless: 0 of 5 reported\n", ["0 of 5"]),
     "hashicorp-speed": ("--swarm: 9 seconds, 0.70 of etcd-raft's 13\n--search: 5 seconds, 0.40 of etcd-raft's 12\n",
