@@ -43,15 +43,17 @@ def addition_name(description: str) -> str:
     return name
 
 
-def support(tags: dict[str, str], systems: Entries) -> dict[tuple[str, str], str]:
-    """Maps each supported tier and system to "yes" or to the additions that it needs."""
-    def needs(system: str, additions: str) -> str:
-        names = [addition_name(description) for description in systems[system]]
-        return "needs " + " and ".join(names[int(number) - 1] for number in additions.split("+")[1:])
-
-    return {(tier, system): needs(system, additions) if additions else "yes"
+def support(tags: dict[str, str]) -> dict[tuple[str, str], list[int]]:
+    """Maps each supported tier and system to the numbers of the additions that it needs."""
+    return {(tier, system): [int(number) for number in additions.split("+")[1:]]
             for tier in ("sim", "run")
             for system, additions in re.findall(r"([\w-]+)([+\d]*)", tags.get(tier, ""))}
+
+
+def cell(numbers: list[int] | None, additions: dict[str, str]) -> str:
+    if not numbers:
+        return "-" if numbers is None else "yes"
+    return "needs " + " and ".join(addition_name(list(additions)[number - 1]) for number in numbers)
 
 
 def support_page(squall: str) -> str:
@@ -60,10 +62,10 @@ def support_page(squall: str) -> str:
     for system, additions in lists["systems"].items():
         lines += [f"* `{system}`",
                   *(f"  * {addition_name(gain)}: {remedy}" for gain, remedy in additions.items())]
-    columns = list(support(lists["faults"]["kill"], lists["systems"]))
+    columns = list(support(lists["faults"]["kill"]))
     for section, notes in (("checks", ["severity", "workloads", "traces", "with"]), ("faults", ["with"])):
         rows = [["name", *map(" ".join, columns), *notes], ["---"] * (1 + len(columns) + len(notes))]
-        rows += [[f"`{name}`", *(support(tags, lists["systems"]).get(column, "-") for column in columns),
+        rows += [[f"`{name}`", *(cell(support(tags).get(column), lists["systems"][column[1]]) for column in columns),
                   *(tags.get(note, "") for note in notes)] for name, tags in lists[section].items()]
         lines += [f"\n## {section.title()}\n", *(f"| {' | '.join(row)} |" for row in rows)]
     lines += ["\n## Rules\n", "A rule gives its check to any system with this evidence, even without traces.\n",

@@ -36,7 +36,7 @@ def reported(column: tuple[str, str]) -> dict[str, bool]:
 def mismatches(table: Entries, column: tuple[str, str], checks: dict[str, bool]) -> list[str]:
     possible = {name for name, tags in table.items() if column in support(tags)}
     certain = {name for name in possible
-               if support(table[name])[column] == "yes" and not table[name].keys() & {"with", "workloads"}}
+               if not support(table[name])[column] and not table[name].keys() & {"with", "workloads"}}
     return ([f"{column}: {name} ran, but is not listed" for name in checks.keys() - possible if checks[name]]
             + [f"{column}: {name} is listed, but is not in the results" for name in certain - checks.keys()])
 
