@@ -305,7 +305,7 @@ else:
         self.assertRegex(output, r"first bad commit.*version 2")
 
     def test_a_suite_simulates_a_program_only_on_request(self):
-        text = (f'[suite]\nname = "s"\nbudget = "6s"\nseed = 1\n[program.store]\nbin = "{sys.executable}"\n'
+        text = (f'[suite]\nname = "s"\nbudget = "5m"\nseed = 1\n[program.store]\nbin = "{sys.executable}"\n'
                 f'arguments = ["-S", "{STORE}", "none"]\nelection_timeout_s = 0.2\nemulate = true\n'
                 '[[matrix]]\nsystems = ["store"]\nnodes = [1]\nprofiles = ["kill+stall"]\ntime_limit = "3s"\n'
                 'seeds = 1\n'

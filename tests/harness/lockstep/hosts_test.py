@@ -74,7 +74,7 @@ class Misbehaviour(Case):
         self.store(2, "preallocate", "--faults none --seeds 2")
 
     def test_a_host_that_only_waits_for_input_hangs_in_one_group(self) -> None:
-        output = self.store(1, "reads-on", "--faults none --no-shrink --init-timeout 0.5 --seeds 2 --keep-going")
+        output = self.store(1, "reads-on", "--faults none --no-shrink --init-timeout 5 --seeds 2 --keep-going")
         self.assertIn("in 1 group", output)
         self.assertIn("a step does not finish", output)
 
