@@ -299,9 +299,8 @@ int run(const SuiteOptions& options) {
         .stop_requests = &stop_requests,
         .counts =
             [&](const suite::Cell& cell, const store::NewFailure& failure) {
-                return suite::quarantine_of(
-                           suite.file.quarantine, cell.name, failure, suite::work::today())
-                    .empty();
+                return suite::failure_counts(
+                    suite.file.quarantine, cell.name, failure, suite::work::today());
             },
         .write_pages =
             [&] {

@@ -68,6 +68,13 @@ int mute(MuteOptions options) {
             suite::quarantine_of(before.quarantine, last.cell, last.failure, suite::work::today());
         !reason.empty()) {
         print_out("{} is muted already: {}\n", options.mute.group, reason);
+        if (suite::failure_counts(
+                before.quarantine, last.cell, last.failure, suite::work::today())) {
+            print_out(
+                "Its last run still counts, because it also had an inconsistency. That check needs "
+                "its own entry in {}.\n",
+                path);
+        }
         return 0;
     }
     const std::string after = suite::with_quarantine(text, options.mute);

@@ -116,9 +116,10 @@ bool applies_to(const Quarantine& entry, const std::string& cell, const std::str
 
 /// Returns the other checks that the failure's run violated, unless an entry names them.
 std::set<std::string> other_violations(const std::vector<Quarantine>& quarantine,
-                                       const FailureRow& row,
+                                       const std::string& cell,
+                                       const store::NewFailure& failure,
                                        const std::string& today) {
-    const auto evidence = nlohmann::json::parse(row.failure.evidence, nullptr, false);
+    const auto evidence = nlohmann::json::parse(failure.evidence, nullptr, false);
     if (!evidence.contains("also")) {
         return {};
     }
@@ -127,7 +128,7 @@ std::set<std::string> other_violations(const std::vector<Quarantine>& quarantine
     for (const auto& name : evidence.at("also")) {
         const std::string check = name.is_string() ? name.get<std::string>() : name.dump();
         if (std::ranges::none_of(quarantine, [&](const Quarantine& entry) {
-                return applies_to(entry, row.cell, today) && (known || !entry.known) &&
+                return applies_to(entry, cell, today) && (known || !entry.known) &&
                        matches(entry.check, check) &&
                        (entry.check == check ||
                         matches(entry.signature.substr(0, entry.signature.find(':')), check));
@@ -239,6 +240,17 @@ std::string quarantine_of(const std::vector<Quarantine>& quarantine,
     return quarantine_of(quarantine, cell, failure, today);
 }
 
+bool failure_counts(const std::vector<Quarantine>& quarantine,
+                    const std::string& cell,
+                    const store::NewFailure& failure,
+                    const std::string& today) {
+    // One inconsistency usually causes others, but a crash or an outage explains none.
+    return quarantine_of(quarantine, cell, failure, today).empty() ||
+           (!harms_consistency(failure.check) &&
+            std::ranges::any_of(other_violations(quarantine, cell, failure, today),
+                                harms_consistency));
+}
+
 SuiteSummary summarise(const std::vector<SuitePast>& nights,
                        const std::vector<FailureRow>& failures,
                        const SuiteFile& file,
@@ -262,11 +274,10 @@ SuiteSummary summarise(const std::vector<SuitePast>& nights,
     for (const FailureRow& row : failures) {
         const store::NewFailure& failure = row.failure;
         std::string why = quarantine_of(file.quarantine, row.cell, failure, today);
-        const auto others =
-            why.empty() ? std::set<std::string>() : other_violations(file.quarantine, row, today);
-        // One inconsistency usually causes others, but a crash or an outage explains none.
-        const bool counts = why.empty() || (!harms_consistency(failure.check) &&
-                                            std::ranges::any_of(others, harms_consistency));
+        const auto others = why.empty()
+                                ? std::set<std::string>()
+                                : other_violations(file.quarantine, row.cell, failure, today);
+        const bool counts = failure_counts(file.quarantine, row.cell, failure, today);
         if (!counts) {
             excused.insert(row.id);
         }

@@ -79,7 +79,7 @@ struct SuitePast {
     std::vector<store::AttemptRow> attempts;
 };
 
-/// Why the failure does not count; empty when it does. `today`: as 2026-12-31.
+/// Returns the reason of the entry that matches the failure, or nothing. `today`: as 2026-12-31.
 [[nodiscard]] std::string quarantine_of(const std::vector<Quarantine>& quarantine,
                                         const std::string& cell,
                                         const store::NewFailure& failure,
@@ -90,6 +90,13 @@ struct SuitePast {
                                         const std::string& cell,
                                         const triage::Symptom& symptom,
                                         const std::string& today);
+
+/// Returns whether the failure fails a suite: no entry matches it, or it is a quarantined crash or
+/// outage whose run also had an inconsistency that no entry names.
+[[nodiscard]] bool failure_counts(const std::vector<Quarantine>& quarantine,
+                                  const std::string& cell,
+                                  const store::NewFailure& failure,
+                                  const std::string& today);
 
 /// `nights`: oldest first, the last one is the suite that it is about.
 [[nodiscard]] SuiteSummary summarise(const std::vector<SuitePast>& nights,

@@ -9,7 +9,7 @@ squall_test(
           shard_test.cpp
           suite_file_test.cpp
           summary_test.cpp
-  DEPS squall_harness_experiment squall_harness_suite nlohmann_json::nlohmann_json)
+  DEPS squall_harness_experiment squall_harness_suite_work nlohmann_json::nlohmann_json)
 target_compile_definitions(campaign_unit_tests PRIVATE ${jenkins_schema})
 
 squall_test(

@@ -4,6 +4,7 @@
 #include "harness/jobs/suite/cell_notes.hpp"
 #include "harness/jobs/suite/origin_words.hpp"
 #include "harness/jobs/suite/reduced_groups.hpp"
+#include "harness/jobs/suite/work/shrinker.hpp"
 #include "night.hpp"
 
 namespace squall::harness::suite {
@@ -83,6 +84,26 @@ TEST(Summary, AQuarantinedCrashExcusesNoInconsistency) {
     const SuiteSummary consequence = summary_of_nights(nights, {row}, {known});
     EXPECT_EQ(consequence.verdict, "valid");
     EXPECT_TRUE(consequence.cells[0].reason.starts_with("linearizable also failed"));
+}
+
+TEST(Summary, AQuarantinedCrashIsShrunkAgainIfItCounts) {
+    const auto is_shrunk = [](const char* evidence) {
+        store::FailureRow old = failure(1, "old", "s");
+        old.failure.check = "no-crash";
+        store::AttemptEnd ended;
+        ended.failures = {old.failure};
+        ended.failures[0].evidence = evidence;
+        old.kept = true;
+        old.failure.shrunk = true;
+        Cell cell;
+        cell.name = "new";
+        return work::SuiteShrinker(
+                   {.simulated_s = 10}, {{.signature = "s", .reason = "issue 12"}}, {old})
+            .takes(cell, ended, false, 100);
+    };
+
+    EXPECT_FALSE(is_shrunk("{}"));
+    EXPECT_TRUE(is_shrunk(R"({"also":["linearizable"]})"));
 }
 
 TEST(Summary, QuarantineExcusesNoUndecidedAttempt) {

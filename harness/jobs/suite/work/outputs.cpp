@@ -35,7 +35,7 @@ std::vector<store::KeptRun> runs_over_budget(store::ResultsStore& store,
     const std::string day = today();
     std::set<std::pair<store::RowId, std::string>> quarantined;
     for (const store::FailureRow& row : store.failures(failures_max)) {
-        if (row.kept && !quarantine_of(file.quarantine, row.cell, row.failure, day).empty()) {
+        if (row.kept && !failure_counts(file.quarantine, row.cell, row.failure, day)) {
             quarantined.emplace(row.attempt, row.failure.signature);
         }
     }

@@ -44,7 +44,7 @@ double SuiteShrinker::budget_s(const suite::Cell& cell) const {
 
 bool SuiteShrinker::is_quarantined(const std::string& cell,
                                    const store::NewFailure& failure) const {
-    return !quarantine_of(quarantine_, cell, failure, today()).empty();
+    return !failure_counts(quarantine_, cell, failure, today());
 }
 
 bool SuiteShrinker::takes(const suite::Cell& cell,
