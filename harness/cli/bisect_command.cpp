@@ -82,7 +82,8 @@ void add_bisect_command(CLI::App& app, Command* chosen) {
                         "default: the build of raft-node");
     command->add_option("--check",
                         flags->options.check,
-                        "The check that must fail; default: the first one that fails in BAD");
+                        "The check that must fail; default: the first one that fails in BAD, "
+                        "safety before liveness");
     command
         ->add_option(
             "--runs", flags->options.runs, "Maximum number of runs to reproduce the failure in BAD")

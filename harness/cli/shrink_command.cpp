@@ -82,7 +82,7 @@ void add_shrink_command(CLI::App& app, Command* chosen) {
     command->add_option("--check",
                         options->check,
                         "The check that must still fail; default: the headline's rule on messages, "
-                        "or the first one that failed");
+                        "or the first one that failed, safety before liveness");
     command->add_option("--budget", options->budget, "Time for the search, such as 90s, 5m or 1h")
         ->capture_default_str();
     command

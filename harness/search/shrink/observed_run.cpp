@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <set>
 
+#include "checker/catalogue.hpp"
 #include "harness/run/plan/client_slots.hpp"
 #include "harness/verdict/judge/trial_verdict.hpp"
 
@@ -17,6 +18,10 @@ bool is_invalid(const Check& check) {
     return check.verdict == checker::Verdict::invalid;
 }
 
+bool is_safety_violation(const Check& check) {
+    return is_invalid(check) && !checker::is_of_service(check.name);
+}
+
 /// One of the main phase.
 bool begins_operation(const Event& event) {
     return event.type == EventType::invoke && !event.final_read && event.client >= 0;
@@ -25,7 +30,10 @@ bool begins_operation(const Event& event) {
 }  // namespace
 
 std::string failing_check(const Results& results) {
-    const auto found = std::ranges::find_if(results.checks, is_invalid);
+    auto found = std::ranges::find_if(results.checks, is_safety_violation);
+    if (found == results.checks.end()) {
+        found = std::ranges::find_if(results.checks, is_invalid);
+    }
     return found == results.checks.end() ? std::string() : found->name;
 }
 

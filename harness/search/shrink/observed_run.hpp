@@ -13,7 +13,9 @@
 
 namespace squall::harness::shrink {
 
-/// The check that a smaller plan has to fail, too: the first that is invalid. Empty: none is.
+/// Returns the check that a smaller plan must also fail, or an empty string if none is invalid.
+/// This is the first invalid one, but safety checks take precedence: a crash also prevents
+/// recovery, and a plan that only preserves the outage may no longer crash.
 [[nodiscard]] std::string failing_check(const Results& results);
 
 /// The same check is invalid; any other failure is another failure.

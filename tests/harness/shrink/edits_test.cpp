@@ -218,5 +218,21 @@ TEST(ObservedRun, OnlyTheSameCheckIsTheSameFailure) {
     EXPECT_EQ(failing_check(with_checks({})), "");
 }
 
+TEST(ObservedRun, PreservesASafetyViolationRatherThanTheOutageThatItCauses) {
+    constexpr auto invalid = checker::Verdict::invalid;
+    for (const char* safety : {"no-crash", "member-roles", "node-log", "an-own-invariant"}) {
+        Results results = with_checks({{.name = "convergence", .verdict = invalid},
+                                       {.name = safety, .verdict = invalid},
+                                       {.name = "progress", .verdict = invalid}});
+        EXPECT_EQ(failing_check(results), safety);
+
+        results.checks[1].verdict = checker::Verdict::valid;
+        EXPECT_EQ(failing_check(results), "convergence");
+    }
+    EXPECT_EQ(failing_check(with_checks({{.name = "linearizable", .verdict = invalid},
+                                         {.name = "no-crash", .verdict = invalid}})),
+              "linearizable");
+}
+
 }  // namespace
 }  // namespace squall::harness::shrink
