@@ -24,7 +24,13 @@ target_compile_options(squall_emulator PRIVATE -fno-exceptions -fvisibility=hidd
 target_link_options(squall_emulator PRIVATE -fno-sanitize=all -static-libstdc++ -static-libgcc
                     LINKER:--exclude-libs,ALL,--as-needed,-z,defs,-z,muldefs,-z,now,-z,initfirst,--version-script=${CMAKE_CURRENT_SOURCE_DIR}/exports.map
                     LINKER:--wrap=malloc,--wrap=realloc,--wrap=free,--wrap=__cxa_atexit)
-set_target_properties(squall_emulator PROPERTIES UNITY_BUILD OFF LIBRARY_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR}/bin)
+set_target_properties(squall_emulator PROPERTIES LIBRARY_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR}/bin)
+# The quick build saves most of this library's compile time with one unit, which CMake links first. The two files that
+# replace functions of the C library stay separate, so that only the linker decides which definition a call gets.
+set_source_files_properties(heap.cpp entry.cpp PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
+if(NOT CMAKE_BUILD_TYPE STREQUAL "Quick")
+  set_target_properties(squall_emulator PROPERTIES UNITY_BUILD OFF)
+endif()
 add_dependencies(squall_node_support squall_emulator)
 if(SQUALL_INSTALL)
   install(TARGETS squall_emulator LIBRARY DESTINATION lib/squall)

@@ -28,4 +28,4 @@ if(TARGET squall_block_cache)
 endif()
 
 # The sample of scripts/test: every fault and workload on the correct Raft, and injected bugs that must be detected.
-squall_test_properties(simulator_tests "^(Simulate|InlineInvariants|WorkloadHistories)[.]|/(Zoo|WorkloadStorms)[.]" LABELS sample)
+squall_test_properties(simulator_tests "^(Simulate|InlineInvariants|WorkloadHistories)[.]|/(Zoo|WorkloadSample)[.]" LABELS sample)

@@ -1,5 +1,6 @@
 // Every workload that raft-node serves beside `register`: storms of the correct build are valid,
 // and each bug is convicted by it.
+#include <array>
 #include <tuple>
 
 #include <gtest/gtest.h>
@@ -19,13 +20,10 @@ Plan storm_of(const char* workload, std::uint64_t seed) {
     return plan;
 }
 
-class WorkloadStorms : public testing::TestWithParam<const char*> {};
-
-TEST_P(WorkloadStorms, TheCorrectBuildIsNeverConvicted) {
-    const std::uint64_t seeds = test_settings::long_tests() ? 200 : 50;
+void expect_valid_storms(const char* workload, std::uint64_t seeds) {
     std::int64_t ok = 0;
     for (std::uint64_t seed = 1; seed <= seeds; ++seed) {
-        const RunRecord record = simulate(storm_of(GetParam(), seed)).record;
+        const RunRecord record = simulate(storm_of(workload, seed)).record;
 
         for (const std::string& problem : problems(record)) {
             ADD_FAILURE() << "seed " << seed << ": " << problem;
@@ -36,19 +34,34 @@ TEST_P(WorkloadStorms, TheCorrectBuildIsNeverConvicted) {
     EXPECT_GT(ok, static_cast<std::int64_t>(seeds) * 100);
 }
 
-INSTANTIATE_TEST_SUITE_P(All,
-                         WorkloadStorms,
-                         testing::Values("append",
-                                         "set",
-                                         "counter",
-                                         "list-append",
-                                         "rw-register",
-                                         "multi-register",
-                                         "bank",
-                                         "queue",
-                                         "unordered-queue",
-                                         "unique-ids",
-                                         "fenced-lock"));
+constexpr std::array storm_workloads{"append",
+                                     "set",
+                                     "counter",
+                                     "list-append",
+                                     "rw-register",
+                                     "multi-register",
+                                     "bank",
+                                     "queue",
+                                     "unordered-queue",
+                                     "unique-ids",
+                                     "fenced-lock"};
+
+class WorkloadStorms : public testing::TestWithParam<const char*> {};
+
+TEST_P(WorkloadStorms, TheCorrectBuildIsNeverConvicted) {
+    expect_valid_storms(GetParam(), test_settings::long_tests() ? 200 : 50);
+}
+
+INSTANTIATE_TEST_SUITE_P(All, WorkloadStorms, testing::ValuesIn(storm_workloads));
+
+/// The part of `WorkloadStorms` that `scripts/test` runs, because its simulator is unoptimized.
+class WorkloadSample : public testing::TestWithParam<const char*> {};
+
+TEST_P(WorkloadSample, TheCorrectBuildIsValid) {
+    expect_valid_storms(GetParam(), 4);
+}
+
+INSTANTIATE_TEST_SUITE_P(All, WorkloadSample, testing::ValuesIn(storm_workloads));
 
 class WorkloadZoo : public testing::TestWithParam<std::tuple<const char*, const char*>> {};
 
