@@ -109,6 +109,21 @@ std::string known_defect_in(const nlohmann::json& evidence) {
     return labelled ? evidence.at("known").get<std::string>() : "";
 }
 
+/// Maps each explanation of a group's failures to the first cell that had it.
+using CellsByReason = std::map<std::string, std::string>;
+
+/// Different defects can share a signature, so each of several reasons is given with its cell.
+std::string describe_reasons(const CellsByReason& reasons) {
+    if (reasons.size() == 1) {
+        return reasons.begin()->first;
+    }
+    std::string text;
+    for (const auto& [reason, cell] : reasons) {
+        text += fmt::format("{}[{}] {}", text.empty() ? "" : " ", cell, reason);
+    }
+    return text;
+}
+
 bool applies_to(const Quarantine& entry, const std::string& cell, const std::string& today) {
     // Days in this form compare like their texts.
     return (entry.until.empty() || entry.until >= today) && matches(entry.cell, cell);
@@ -265,10 +280,10 @@ SuiteSummary summarise(const std::vector<SuitePast>& nights,
         std::ranges::any_of(file.programs, [](const Program& each) { return each.plan.loopback; });
     summary.cells = cell_lines(past);
     summary.libraries = libraries_of(past, file);
-    std::map<std::string, std::string> quarantined;  // By signature, when all of it is.
+    std::map<std::string, CellsByReason> quarantined;  // By signature, when all of it is.
     std::map<std::string, std::pair<std::size_t, std::string>> by_cell;
     std::set<std::string> counted;
-    std::map<std::string, std::string> defects;         // By signature.
+    std::map<std::string, CellsByReason> defects;       // By signature.
     std::map<std::string, std::set<std::string>> also;  // By cell.
     std::set<store::RowId> excused;                     // Of all nights, by today's entries.
     for (const FailureRow& row : failures) {
@@ -287,10 +302,7 @@ SuiteSummary summarise(const std::vector<SuitePast>& nights,
         const std::string signature = triage::names_of(failure).today;
         const std::string defect =
             known_defect_in(nlohmann::json::parse(failure.evidence, nullptr, false));
-        if (std::string& label = defects.try_emplace(signature, defect).first->second;
-            defect.empty()) {
-            label.clear();
-        }
+        defects[signature].try_emplace(defect, row.cell);
         also[row.cell].insert(others.begin(), others.end());
         if (counts) {
             counted.insert(signature);
@@ -299,7 +311,7 @@ SuiteSummary summarise(const std::vector<SuitePast>& nights,
         auto& [number, reason] = by_cell[row.cell];
         ++number;
         reason = why;
-        quarantined[signature] = std::move(why);
+        quarantined[signature].try_emplace(std::move(why), row.cell);
     }
     for (CellLine& cell : summary.cells) {
         const auto found = by_cell.find(cell.name);
@@ -320,8 +332,11 @@ SuiteSummary summarise(const std::vector<SuitePast>& nights,
     }
     for (triage::Group& group :
          triage::group_failures(failures, seeds, {past.suite.name, tested}, excused)) {
-        std::string why = counted.contains(group.signature) ? "" : quarantined[group.signature];
-        std::string defect = defects[group.signature];
+        std::string why =
+            counted.contains(group.signature) ? "" : describe_reasons(quarantined[group.signature]);
+        // One failure without a label may be a new defect.
+        const CellsByReason& labels = defects[group.signature];
+        std::string defect = labels.contains("") ? "" : describe_reasons(labels);
         summary.groups.push_back({.group = std::move(group),
                                   .quarantined = std::move(why),
                                   .known_defect = std::move(defect)});

@@ -46,6 +46,28 @@ TEST(Summary, QuarantinedFailuresDoNotCount) {
     EXPECT_EQ(summary.groups[0].quarantined, "issue 12");
 }
 
+TEST(Summary, AGroupWithSeveralReasonsGivesEachWithItsCell) {
+    const std::vector<SuitePast> nights{night(1, {{"a", "invalid"}, {"b", "invalid"}})};
+    const auto group = [&nights](const char* evidence_of_b, const char* reason_of_b) {
+        std::vector<store::FailureRow> rows{failure(1, "a", "s"), failure(1, "b", "s")};
+        rows[0].failure.evidence = R"({"known":"First."})";
+        rows[1].failure.evidence = evidence_of_b;
+        const std::vector<Quarantine> entries{{.cell = "a", .reason = "issue 12"},
+                                              {.cell = "b", .reason = reason_of_b}};
+        return summary_of_nights(nights, rows, entries).groups.at(0);
+    };
+
+    const auto different = group(R"({"known":"Second."})", "issue 13");
+    EXPECT_EQ(different.quarantined, "[a] issue 12 [b] issue 13");
+    EXPECT_EQ(different.known_defect, "[a] First. [b] Second.");
+
+    const auto same = group(R"({"known":"First."})", "issue 12");
+    EXPECT_EQ(same.quarantined, "issue 12");
+    EXPECT_EQ(same.known_defect, "First.");
+
+    EXPECT_EQ(group("{}", "issue 12").known_defect, "");
+}
+
 TEST(Summary, AGroupsExampleIsQuarantinedOnlyIfTheGroupIs) {
     const Quarantine entry{.cell = "old", .reason = "issue 12"};
     const std::vector<SuitePast> nights{night(1, {{"old", "invalid"}, {"new", "invalid"}}),
