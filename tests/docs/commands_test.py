@@ -215,7 +215,8 @@ def main():
             if compares:
                 shutil.copy(build / "bin/squall-runner", checkout.bin)
             if name in ("README", "nightly"):
-                # The nightly suite would compile its optional hosts for minutes. Other tests cover those.
+                # The nightly suite would fetch and build its optional systems for minutes. Other tests cover those.
+                (checkout.directory / "harness/systems/packages.txt").write_text("")
                 for script in checkout.directory.glob("hosts/*/build"):
                     script.write_text("#!/bin/sh\nexit 1\n")
                     script.with_name("packages.txt").write_text("")
