@@ -17,7 +17,7 @@ struct BisectOptions {
     std::string good;  ///< Revisions.
     std::string bad;
     std::string build;  ///< For the shell, in the root of a checkout; empty: that of Squall.
-    std::string check;  ///< That must fail; empty: the first one that fails in the bad commit.
+    std::string check;  ///< That must fail; empty: one that fails in the bad commit, safety first.
     std::string out;
     std::uint64_t runs = 20;  ///< At most, to see the failure in the bad commit.
     unsigned jobs = 0;        ///< The maximum number of real clusters in parallel; 0: the default.
