@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <array>
+#include <cmath>
 #include <cstddef>
 #include <set>
 #include <sstream>
@@ -11,6 +12,7 @@
 
 #include "harness/run/deadlines.hpp"
 #include "harness/verdict/judge/run_tally.hpp"
+#include "history/assert.hpp"
 #include "history/random.hpp"
 
 namespace squall::harness::suite {
@@ -74,6 +76,18 @@ std::set<std::string> untried_by_all(const std::vector<store::AttemptRow>& attem
     }
     std::erase_if(untried, [&](const std::string& name) { return effective.contains(name); });
     return untried;
+}
+
+/// Returns the time in which a simulated retry can make twice as many runs as the one before it,
+/// starting with two. A single run of a slow system often lacks coverage. Such a retry pools its
+/// runs, and outweighs the earlier retries together.
+double doubled_retry_s(const std::vector<store::AttemptRow>& attempts, std::uint32_t completed) {
+    SQUALL_ASSERT(!attempts.empty() && completed > 0);
+    constexpr double retry_max_s = 120;
+    const store::AttemptRow& last = attempts.back();
+    const double run_s = static_cast<double>(last.duration_ms) / 1000 /
+                         static_cast<double>(std::max<std::uint64_t>(last.seeds, 1));
+    return std::min(run_s * std::exp2(completed), retry_max_s);
 }
 
 }  // namespace
@@ -152,8 +166,10 @@ NextStep next_step(const Cell& cell,
     // unknown.
     if (verdict == "unknown" && only_coverage && !enough && completed <= limits.coverage_retries &&
         (left.budget_s >= retry_s || (!untried.empty() && cell.tier == Tier::simulation))) {
+        const double doubled_s =
+            cell.tier == Tier::simulation ? doubled_retry_s(attempts, completed) : 0;
         return Again{next_seed,
-                     retry_s,
+                     std::max(retry_s, std::min(doubled_s, left.budget_s)),
                      cell.seeds_max == 0 ? 0 : cell.seeds_max - seeds,
                      fmt::format("{}", fmt::join(untried, ","))};
     }

@@ -280,6 +280,27 @@ TEST(CellCourse, RetriesMissingCoverageWithNewSeedsOnBothTiers) {
     }
 }
 
+TEST(CellCourse, RetriesOfASlowSimulationDoubleTheirRuns) {
+    Cell cell = simulated();
+    cell.search = true;
+    const auto took = [](std::uint64_t seeds, std::int64_t duration_ms) {
+        AttemptRow row = hollow(seed, "kill");
+        row.seeds = row.measured.undecided = row.measured.hollow = seeds;
+        row.duration_ms = duration_ms;
+        return row;
+    };
+    const auto retry_s = [&](const std::vector<AttemptRow>& attempts, double budget_s) {
+        return std::get<Again>(after_share(cell, attempts, budget_s)).for_s;
+    };
+
+    EXPECT_EQ(retry_s({took(1, 5000)}, 600), 10);
+    EXPECT_EQ(retry_s({took(1, 5000), took(2, 10'000)}, 600), 20);
+    EXPECT_EQ(retry_s({took(1, 5000)}, 7), 7);
+    EXPECT_EQ(retry_s({took(1, 500'000)}, 600), 120);
+    // A fast system makes many runs in the shortest retry.
+    EXPECT_EQ(retry_s({took(1000, 5000)}, 600), 1);
+}
+
 TEST(CellCourse, CoverageRetriesRespectLimitsAndOtherVerdicts) {
     Cell cell = on_processes();
     cell.like.fault_classes = {"kill", "pause"};
