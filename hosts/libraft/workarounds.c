@@ -24,6 +24,8 @@
 //                heartbeat, so a cluster that needs it can be unavailable for many seconds.
 // fix_pre_vote   A refused pre-vote echoes the request's term. A node with the best log but an old
 //                term never learns the current one, so no election succeeds.
+// fix_timeout    A follower keeps its random election timeout across terms. With a long one, it
+//                votes in every term for a candidate that receives nothing, and never campaigns.
 //
 // Bugs of 0.22:
 //
@@ -53,6 +55,7 @@ void workarounds_open(struct node* node, squall_json settings) {
                              .ahead = squall_true_at(settings, "fix_ahead"),
                              .first = squall_true_at(settings, "fix_first"),
                              .pre_vote = squall_true_at(settings, "fix_pre_vote"),
+                             .timeout = squall_true_at(settings, "fix_timeout"),
                              .own_term = is_on(settings, "fix_own_term"),
                              .acks = is_on(settings, "fix_acks"),
                              .stored = is_on(settings, "fix_stored"),
@@ -88,7 +91,7 @@ static void skip_compacted(const struct node* node, struct raft_message* message
 #if LIBRAFT_MINOR == 15
 
 const char workarounds_more_settings[] =
-    ",\"async_snapshots\":[false,true],\"fix_pre_vote\":[true]";
+    ",\"async_snapshots\":[false,true],\"fix_pre_vote\":[true],\"fix_timeout\":[true]";
 
 static raft_index min(raft_index a, raft_index b) {
     return a < b ? a : b;
@@ -123,6 +126,12 @@ bool workarounds_incoming(struct node* node, struct raft_message* message) {
         note_match(state, message->install_snapshot.term, message->install_snapshot.last_index);
     } else if (message->type == RAFT_APPEND_ENTRIES_RESULT && state->own_term) {
         discount_earlier_terms(&node->raft, &message->append_entries_result);
+    } else if (message->type == RAFT_REQUEST_VOTE && state->timeout &&
+               node->raft.state == RAFT_FOLLOWER &&
+               message->request_vote.term > node->raft.current_term) {
+        const int shortest = (int)node->raft.election_timeout;
+        node->raft.follower_state.randomized_election_timeout =
+            (unsigned)node->io.random(&node->io, shortest, 2 * shortest);
     }
     return true;
 }

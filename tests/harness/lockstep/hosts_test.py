@@ -451,7 +451,7 @@ class Libraft(Shipped):
         old = self.settings_of_old_plan("pre_vote trailing fix_own_term fix_acks fix_stored fix_no_leader "
                                         "fix_backtrack")
         self.assertEqual({name for name in old if name.startswith("fix_") and not old[name]},
-                         {"fix_ahead", "fix_first", "fix_pre_vote"} & set(old))
+                         {"fix_ahead", "fix_first", "fix_pre_vote", "fix_timeout"} & set(old))
         # Only libraft 0.22 has this setting.
         if "fix_vote" in self.read("plan.json"):
             for setting, seed, check in (("fix_install", 3, "no-crash"), ("fix_commit", 114, "applied-hash"),
@@ -462,6 +462,12 @@ class Libraft(Shipped):
         else:
             self.squall(1, "sim --seed 1 --system libraft --swarm --seeds 300 --set fix_own_term=false --no-shrink")
             self.assertIn("commit-certificate", self.checks("invalid"))
+            deaf = ("sim --system libraft --nodes 3 --heal quorum --faults power --time-limit 2 --interval 0.5 "
+                    "--rate 30 --seed 406 --no-shrink")
+            self.squall(2, deaf)  # The cluster is without power for most of the run, so it lacks coverage.
+            self.assertIn("progress", self.checks("valid"))
+            self.squall(1, f"{deaf} --set fix_timeout=false")
+            self.assertIn("progress", self.checks("invalid"))
         self.assert_replays_alone([ROOT / "build/hosts/libraft-host"], 1)
 
     def test_other_versions_are_refused(self):

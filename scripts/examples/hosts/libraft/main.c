@@ -25,7 +25,7 @@ static void describe(squall_buffer* hello, bool members) {
         "\"library\":\"libraft 0.%d\"",
         members ? ",\"member\"" : "",
         workarounds_more_settings,
-        LIBRAFT_MINOR == 15 ? ",\"fix_pre_vote\":false" : "",
+        LIBRAFT_MINOR == 15 ? ",\"fix_pre_vote\":false,\"fix_timeout\":false" : "",
         LIBRAFT_MINOR);
     squall_put(hello, "", 1);
 }

@@ -28,7 +28,7 @@ struct disk {
 /// Which workarounds are on, and their state. See workarounds.c.
 struct workarounds {
     bool own_term, acks, stored, backtrack, no_leader, vote, commit, install, stale_index, reject;
-    bool barrier, early_change, ahead, first, pre_vote;
+    bool barrier, early_change, ahead, first, pre_vote, timeout;
     bool stale_request;  ///< The latest message from a peer was a request of an earlier term.
     raft_term verified_term;
     raft_index verified;  ///< The log is known to match that of this term's leader up to here.
